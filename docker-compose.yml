@@ -1,5 +1,5 @@
 # Runs the whole pipeline in containers. Images, ports and passwords are in .env.
-# For the commands, see docs/how-to/run-the-stack-in-containers.md.
+# For the commands, see docs/tutorial/first-event.md#run-in-containers.
 
 x-service: &service
   # An init process forwards signals and exits when the service dies, so that Docker restarts the container.
@@ -156,7 +156,7 @@ services:
       kafka: {condition: service_healthy}
     environment:
       BOOTSTRAP_SERVERS: kafka:9092
-      # Safe on this stack's broker. For others, see docs/how-to/enable-exactly-once.md.
+      # Safe on this stack's broker. For others, see docs/how-to/install.md#enable-exactly-once.
       CONNECT_EXACTLY_ONCE_SOURCE_SUPPORT: enabled
       # The values of the ${env:...} references that the service "connector" sets.
       OUTBOX_DB_HOST: postgres

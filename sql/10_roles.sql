@@ -35,10 +35,10 @@ BEGIN
         RAISE EXCEPTION 'role outbox_owner and its related roles serve database %', others
             USING ERRCODE = 'object_not_in_prerequisite_state',
                   HINT = 'Give this installation its own roles with the --name of outboxctl schema apply or init. '
-                      'See docs/how-to/your-own-names.md#shared-roles.';
+                      'See docs/how-to/install.md#shared-roles.';
     END IF;
     RAISE WARNING 'the roles of this outbox also serve database %, so their members can use both. '
-        'Separate them with migrations/own_roles.sql: see docs/how-to/your-own-names.md#shared-roles.', others;
+        'Separate them with migrations/own_roles.sql: see docs/how-to/install.md#shared-roles.', others;
 END
 $shared$;
 

@@ -49,7 +49,7 @@ BEGIN
             RAISE EXCEPTION 'setting outbox.partition_by is "%" and public.outbox already exists, %', partition_by,
                     CASE WHEN is_partitioned THEN 'partitioned' ELSE 'not partitioned' END
                 USING ERRCODE = 'object_not_in_prerequisite_state',
-                      HINT = 'Omit the setting, or see docs/how-to/keep-the-outbox-small.md#partition-an-existing-outbox.';
+                      HINT = 'Omit the setting, or see docs/how-to/maintain.md#partition-an-existing-outbox.';
         END IF;
         RETURN;
     END IF;

@@ -19,7 +19,7 @@
 --   outbox.publication_name    outbox (default)
 --   outbox.publish_created_at  off (default) or on; on publishes all columns. 14 has no column lists and publishes all.
 --   outbox.shards              1 to 64, from PostgreSQL 15; unset keeps the installed number, which is 1 at first
---   outbox.reshard             off (default) or on; on prepares another number, see docs/how-to/scale-out.md
+--   outbox.reshard             off (default) or on; on prepares another number, see docs/how-to/maintain.md#shards
 
 -- Use a safe search_path and restore the caller's at the end. Inside a transaction, both changes are local to it.
 DO $$ BEGIN PERFORM set_config('outbox_script.path', current_setting('search_path'), false), set_config('outbox_script.local', 'on', true); END $$;
@@ -114,7 +114,7 @@ BEGIN
         END;
     IF problem IS NOT NULL THEN
         RAISE EXCEPTION 'publication % cannot have % shard(s)', base, shards
-            USING ERRCODE = 'object_not_in_prerequisite_state', DETAIL = problem, HINT = 'See docs/how-to/scale-out.md.';
+            USING ERRCODE = 'object_not_in_prerequisite_state', DETAIL = problem, HINT = 'See docs/how-to/maintain.md#shards.';
     END IF;
 
     IF has_column_lists AND lower(created_at_setting) = 'off' THEN
@@ -172,7 +172,7 @@ BEGIN
                       HINT = CASE WHEN EXISTS (SELECT FROM pg_publication_rel WHERE prpubid = existing.oid
                               AND prrelid = to_regclass('public.outbox_unpartitioned'))
                           THEN 'The outbox was moved to partitions. To remove the former table from the publication, see '
-                              'docs/how-to/keep-the-outbox-small.md#partition-an-existing-outbox, step 3.'
+                              'docs/how-to/maintain.md#partition-an-existing-outbox, step 3.'
                           ELSE 'Choose another name: SET outbox.publication_name = ''...'', and the same in '
                               'publication.name of the connector. Do not drop a publication that a slot reads.' END;
         END IF;
@@ -256,7 +256,7 @@ BEGIN
                       THEN 'To remove the pipeline, drop the slot first. If no slot reads this publication: '
                           'SET outbox.allow_publication_drop = on.'
                       ELSE 'Apply 30_publication.sql with outbox.publish_created_at = on, drop the column, and apply the '
-                          'script again as before.' END || ' See docs/how-to/recover-a-slot.md#after-a-dropped-publication.';
+                          'script again as before.' END || ' See docs/how-to/recover-and-fail-over.md#after-a-dropped-publication.';
     END IF;
 END
 $source$;

@@ -1,4 +1,4 @@
-# Strimzi's Kafka image with the outbox plugin: docs/how-to/run-on-kubernetes.md
+# Strimzi's Kafka image with the outbox plugin: docs/how-to/tls-and-kubernetes.md#run-on-kubernetes
 # The build context is the folder of the plugin archive. "outboxctl init --kubernetes" prints the command.
 # STRIMZI_IMAGE must be a Kafka image of your operator's release.
 ARG STRIMZI_IMAGE

@@ -5,7 +5,7 @@ metadata:
   name: outbox-connect-metrics
 data:
   connect-worker.yml: |
-    # Prometheus JMX exporter rules for a Kafka Connect worker. See docs/how-to/watch-the-connect-worker.md
+    # Prometheus JMX exporter rules for a Kafka Connect worker. See docs/how-to/monitoring.md#monitor-the-worker
     # Each worker exports only its own connectors and tasks, so scrape all workers. JMX quotes names with special characters.
     includeObjectNames:
       - debezium.postgres:type=connector-metrics,context=streaming,*

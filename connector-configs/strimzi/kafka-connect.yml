@@ -1,4 +1,4 @@
-# Kafka Connect workers with the outbox router, for Strimzi 0.49 or newer: docs/how-to/run-on-kubernetes.md
+# Kafka Connect workers with the outbox router, for Strimzi 0.49 or newer: docs/how-to/tls-and-kubernetes.md#run-on-kubernetes
 # Check the lines that end in "yours".
 apiVersion: kafka.strimzi.io/v1
 kind: KafkaConnect

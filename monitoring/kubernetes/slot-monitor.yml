@@ -1,4 +1,4 @@
-# Deploys the slot monitor, which also runs retention and recovers a lost slot. See docs/how-to/run-on-kubernetes.md
+# Deploys the slot monitor, which also runs retention and recovers a lost slot. See docs/how-to/tls-and-kubernetes.md#run-on-kubernetes
 # Replace the values on the lines that end in "yours".
 apiVersion: v1
 kind: ConfigMap

@@ -1,6 +1,6 @@
 -- Partitions a plain outbox, step 1: creates the partitioned table public.outbox_next with the same columns, checks and
 -- publications. PostgreSQL 14 to 18. Does not block writers. Safe to reapply before the swap, which adds partitions.
--- See docs/how-to/keep-the-outbox-small.md#partition-an-existing-outbox.
+-- See docs/how-to/maintain.md#partition-an-existing-outbox.
 --
 -- Settings: outbox.partition_by, day (default) or hour. When reapplying, omit it or use the same value.
 -- Run as:   a superuser, or the owner of the database as a member of outbox_owner.
@@ -53,7 +53,7 @@ BEGIN
         RAISE EXCEPTION 'setting outbox.partition_by is "%" and public.outbox_next is partitioned by %', wanted, prepared
             USING ERRCODE = 'object_not_in_prerequisite_state',
                   HINT = format('Omit the setting to keep partitioning by %s. To change it, undo this step as described in '
-                      'docs/how-to/keep-the-outbox-small.md#partition-an-existing-outbox, then apply this script again.', prepared);
+                      'docs/how-to/maintain.md#partition-an-existing-outbox, then apply this script again.', prepared);
     END IF;
     WHILE EXISTS (SELECT FROM public.outbox_make_partitions('public.outbox_next')) LOOP
     END LOOP;

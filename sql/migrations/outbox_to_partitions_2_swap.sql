@@ -1,6 +1,6 @@
 -- Partitions a plain outbox, step 2: public.outbox_next becomes public.outbox. The old table remains as
 -- public.outbox_unpartitioned, closed to writers, until maintenance drops it like any sealed partition.
--- PostgreSQL 14 to 18. Safe to reapply. See docs/how-to/keep-the-outbox-small.md#partition-an-existing-outbox.
+-- PostgreSQL 14 to 18. Safe to reapply. See docs/how-to/maintain.md#partition-an-existing-outbox.
 --
 -- The swap briefly takes an exclusive lock. Each attempt waits at most lock_timeout_ms of outbox_upkeep, which limits
 -- how long writers block. A blocked statement continues on the new outbox.
@@ -54,7 +54,7 @@ BEGIN
         RAISE EXCEPTION 'public.outbox_next cannot replace public.outbox yet'
             USING ERRCODE = 'object_not_in_prerequisite_state',
                   DETAIL = problems,
-                  HINT = 'See step 2 of docs/how-to/keep-the-outbox-small.md#partition-an-existing-outbox.';
+                  HINT = 'See step 2 of docs/how-to/maintain.md#partition-an-existing-outbox.';
     END IF;
     FOR attempt IN 1..attempts LOOP
         BEGIN

@@ -1,5 +1,5 @@
 -- Sends new rows to the shards that the scripts prepared with outbox.reshard = on, and closes the former publications.
--- PostgreSQL 15 to 18. Applied again it does nothing. See docs/how-to/scale-out.md.
+-- PostgreSQL 15 to 18. Applied again it does nothing. See docs/how-to/maintain.md#shards.
 --
 -- The filters change under the table lock, so each transaction belongs to either the former slots or the new ones.
 --

@@ -1,5 +1,5 @@
 -- Drops the slots and publications that reshard_1_switch.sql closed, once their events are delivered. Before the switch it drops
--- the prepared ones, which cancels the change. PostgreSQL 15 to 18. Applied again it does nothing. See docs/how-to/scale-out.md.
+-- the prepared ones, which cancels the change. PostgreSQL 15 to 18. Applied again it does nothing. See docs/how-to/maintain.md#shards.
 --
 -- Settings: outbox.publication_name, as in 30_publication.sql.
 -- Run as:   the role that applied the scripts.

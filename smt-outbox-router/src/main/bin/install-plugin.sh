@@ -17,7 +17,7 @@ fi
 artifact=${2:-$(dirname "$0")/smt-outbox-router-@version@.jar}
 artifact=${artifact%.jar}
 name=${artifact##*/}
-replace_debezium=docs/how-to/install-the-plugin.md#replace-debezium
+replace_debezium=docs/how-to/install.md#replace-debezium
 
 refuse() {
   printf 'install-plugin: %s\nNothing was changed.\n' "$*" >&2

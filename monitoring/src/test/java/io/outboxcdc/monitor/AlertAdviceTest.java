@@ -76,7 +76,8 @@ class AlertAdviceTest {
                 .inactive()
                 .taskTrace("org.postgresql.util.PSQLException: FATAL: password authentication failed for user \"cdc\"");
 
-        assertThat(text(AlertRule.TASK_FAILED, OF_CONNECTOR, refused)).contains("file", "rotate-passwords.md");
+        assertThat(text(AlertRule.TASK_FAILED, OF_CONNECTOR, refused))
+                .contains("file", "tls-and-kubernetes.md#rotate-passwords");
     }
 
     private static String text(AlertRule rule, Map<String, String> labels, SampleBuilder state) {

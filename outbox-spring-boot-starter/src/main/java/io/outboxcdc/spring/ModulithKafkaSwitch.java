@@ -10,7 +10,7 @@ import org.springframework.core.env.Environment;
 /** Turns off the externalizer of {@code spring-modulith-events-kafka}, and keeps the JSON configuration that listeners rely on. */
 final class ModulithKafkaSwitch implements AutoConfigurationImportFilter, EnvironmentAware {
     static final String PROPERTY = "outbox.modulith.replace-kafka";
-    static final String MANUAL = " See docs/how-to/migrate-from-spring-modulith.md.";
+    static final String MANUAL = " See docs/how-to/use-spring-boot.md#spring-modulith.";
 
     private static final String EXTERNALIZER =
             "org.springframework.modulith.events.kafka.KafkaEventExternalizerConfiguration";

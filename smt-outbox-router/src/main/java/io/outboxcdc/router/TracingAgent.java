@@ -22,7 +22,7 @@ record TracingAgent(Properties system, Map<String, String> environment) {
         if (isAttached() && new TracingAgent(System.getProperties(), System.getenv()).replacesTraces()) {
             LOG.warn(
                     "TRACE_REPLACED: The OpenTelemetry agent replaces the writer's traceparent on every event."
-                            + " Set {}=false, and restart this process. See docs/how-to/trace-events.md.",
+                            + " Set {}=false, and restart this process. See docs/how-to/write-events.md#trace-events.",
                     variable(PROPAGATION));
         }
     }

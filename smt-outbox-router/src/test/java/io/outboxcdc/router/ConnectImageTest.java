@@ -24,7 +24,7 @@ class ConnectImageTest {
 
     private static final Path SCRIPTS = Path.of("src", "main", "docker");
     private static final Path DEFAULTS = Path.of("..", "connector-configs", "connect-worker.properties");
-    private static final Path PAGE = Path.of("..", "docs", "reference", "connect-image.md");
+    private static final Path PAGE = Path.of("..", "docs", "how-to", "install.md");
 
     @TempDir
     private Path folder;

@@ -14,7 +14,7 @@ import java.util.stream.Stream;
 import static io.outboxcdc.router.OutboxRow.aRow;
 import static org.assertj.core.api.Assertions.assertThat;
 
-/** Routes a row with each example of docs/how-to/your-own-names.md. */
+/** Routes a row with each example of docs/how-to/install.md#use-your-own-names. */
 class OwnNamesPageTest {
 
     private static final Pattern EXAMPLE = Pattern.compile("(?s)```json\\n(.*?)```");
@@ -67,7 +67,8 @@ class OwnNamesPageTest {
     }
 
     private static RouterUnderTest example(int index) throws IOException {
-        String settings = EXAMPLE.matcher(Files.readString(Path.of("../docs/how-to/your-own-names.md")))
+        String page = Files.readString(Path.of("../docs/how-to/install.md"));
+        String settings = EXAMPLE.matcher(page.substring(page.indexOf("## Use your own names")))
                 .results()
                 .toList()
                 .get(index)

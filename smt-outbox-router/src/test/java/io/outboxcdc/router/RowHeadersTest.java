@@ -375,7 +375,7 @@ class RowHeadersTest {
 
     @Test
     void theWireContractNamesTheHeadersThatAreDroppedInAnyCase() throws IOException {
-        String rule = Files.readAllLines(Path.of("../docs/reference/wire-contract.md")).stream()
+        String rule = Files.readAllLines(Path.of("../docs/how-to/write-events.md")).stream()
                 .filter(line -> line.contains("reserved"))
                 .findFirst()
                 .orElseThrow();

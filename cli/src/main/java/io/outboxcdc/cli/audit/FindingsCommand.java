@@ -60,8 +60,9 @@ abstract class FindingsCommand extends DatabaseCommand {
         try (Connection connection = address.connect()) {
             OpenFindings findings = new OpenFindings(connection, outbox, outbox.slot(), states, ids);
             if (!findings.isAudited()) {
-                throw new CommandFailure("No monitor has audited pipeline " + findings.pipeline()
-                        + " in this database. Check --connector, or enable the audit: docs/how-to/audit-delivery.md.");
+                throw new CommandFailure(
+                        "No monitor has audited pipeline " + findings.pipeline()
+                                + " in this database. Check --connector, or enable the audit: docs/how-to/find-and-repair-events.md#audit-delivery.");
             }
             List<OpenFindings.Group> groups = findings.groups();
             report(findings.pipeline(), groups);

@@ -66,7 +66,7 @@ public abstract class ControlCommand extends DatabaseCommand {
                         .dropSlot(result.slot(), false)
                         .lines()
                         .forEach(output::say);
-                output.say("To remove the whole pipeline, follow docs/how-to/remove-a-pipeline.md instead.");
+                output.say("To remove the whole pipeline, follow docs/how-to/maintain.md#remove-a-pipeline instead.");
             }
         }
         output.put("connectors", results);

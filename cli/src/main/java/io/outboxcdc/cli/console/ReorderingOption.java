@@ -19,7 +19,7 @@ public final class ReorderingOption {
     public void require(Optional<String> doubt) {
         if (doubt.isPresent() && !accepted) {
             throw new CommandFailure(TerminalText.line(doubt.get()) + " Nothing was replayed. To proceed, pass " + NAME
-                    + ". See docs/reference/repairs.md#order.");
+                    + ". See docs/how-to/recover-and-fail-over.md#order.");
         }
     }
 }

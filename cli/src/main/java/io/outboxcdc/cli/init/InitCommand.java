@@ -191,7 +191,8 @@ public final class InitCommand implements Callable<Integer> {
         if (shards != null) {
             command.commandLine()
                     .getOut()
-                    .println("To change the shards of a running pipeline, follow docs/how-to/scale-out.md instead.");
+                    .println(
+                            "To change the shards of a running pipeline, follow docs/how-to/maintain.md#shards instead.");
         }
         return 0;
     }

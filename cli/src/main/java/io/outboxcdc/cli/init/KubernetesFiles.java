@@ -82,7 +82,7 @@ record KubernetesFiles(PipelineFiles pipeline, Addresses addresses, Path home, P
                     --build-arg SHA512SUM=%s %s
                 In the built source checkout:
                   docker build --push -t %s -f monitoring/Dockerfile .
-                Then follow docs/how-to/run-on-kubernetes.md.""".formatted(
+                Then follow docs/how-to/tls-and-kubernetes.md#run-on-kubernetes.""".formatted(
                         folder,
                         connectImage(),
                         quoted(home.resolve("connector-configs/strimzi/Dockerfile")),

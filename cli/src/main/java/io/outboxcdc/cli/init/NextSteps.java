@@ -6,7 +6,7 @@ import java.nio.file.Path;
 import java.util.Optional;
 
 /**
- * What {@code init} prints for a pipeline on Kafka Connect: the numbered steps of docs/how-to/install-the-router.md.
+ * What {@code init} prints for a pipeline on Kafka Connect: the numbered steps of docs/how-to/tls-and-kubernetes.md#generated-files.
  *
  * @param workerKnown whether the worker's settings were merged with its own
  */
@@ -19,7 +19,7 @@ record NextSteps(
                 Wrote the pipeline's files to %s.
                 Rows inserted into %s will be published to %s<aggregate_type>.
 
-                Continue with these steps of docs/how-to/install-the-router.md. Export JDBC_URL, CONNECT_URL,
+                Continue with these steps of docs/how-to/tls-and-kubernetes.md#generated-files. Export JDBC_URL, CONNECT_URL,
                 KAFKA_BOOTSTRAP_SERVERS, and the pipeline's address and passwords:
                   %4$sDB_HOST, %4$sDB_PORT, %4$sDB_NAME,
                   %4$sDB_PASSWORD, %4$sMONITOR_PASSWORD, %4$sMAINTENANCE_PASSWORD, %4$sRECOVERY_PASSWORD
@@ -45,7 +45,7 @@ record NextSteps(
         if (!pipeline.atLeastOnce()) {
             step.append("""
                        The files enable exactly-once. Unless this check passes, rerun init with --force and without --exactly-once.
-                       With several workers, see docs/how-to/enable-exactly-once.md for the order of restarts.
+                       With several workers, see docs/how-to/install.md#enable-exactly-once for the order of restarts.
                          outboxctl doctor --exactly-once
                     """);
         }
@@ -85,7 +85,7 @@ record NextSteps(
                      outboxctl doctor --connector %3$s
 
                 A connector's role can replicate every database that it can connect to. To isolate services on a shared server,
-                see docs/how-to/your-own-names.md#several-services.
+                see docs/how-to/install.md#several-services.
                 """.formatted(
                         folder.resolve(pipeline.connectorFiles()),
                         folder.resolve(PipelineFiles.MONITOR),

@@ -33,7 +33,7 @@ final class ServerFiles {
                 track_commit_timestamp = on
 
                 # Without a limit, a stopped connector can fill the disk. The limit applies to every slot of the server, and
-                # invalidates any that exceeds it. Choose it with their owners: docs/how-to/go-to-production.md#4-limit-the-wal
+                # invalidates any that exceeds it. Choose it with their owners: docs/how-to/install.md#4-limit-the-wal
                 #max_slot_wal_keep_size = 10GB
 
                 # The pipeline uses %d of each. Allow twice that for repairs, plus your standbys and other slots.

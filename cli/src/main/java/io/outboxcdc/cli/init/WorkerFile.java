@@ -29,7 +29,7 @@ record WorkerFile(Optional<Properties> existing, Optional<String> secrets, boole
     private static final String EXACTLY_ONCE = """
 
             # Affects every source connector, and stops them all on unsuitable brokers. First follow steps 1 and 2
-            # of docs/how-to/enable-exactly-once.md, which begin with: outboxctl doctor --exactly-once
+            # of docs/how-to/install.md#enable-exactly-once, which begin with: outboxctl doctor --exactly-once
             exactly.once.source.support=enabled
             """;
 

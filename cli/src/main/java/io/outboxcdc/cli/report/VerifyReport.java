@@ -78,12 +78,12 @@ public final class VerifyReport implements FindingSink {
         if (abandoned.isEmpty() && result.tally().count(Kind.UNKNOWN) > 0) {
             out.println(
                     "Unknown events have no row. Either it was deleted, as by retention, or a failover or restore lost"
-                            + " its transaction: docs/how-to/fail-over.md#after-a-failover");
+                            + " its transaction: docs/how-to/recover-and-fail-over.md#after-a-failover");
         }
         out.println(
                 switch (result.verdict(atLeastOnce)) {
                     case CLEAN -> "Clean: every row compared is in Kafka as it should be.";
-                    case NOT_CLEAN -> "Not clean. What to do: docs/how-to/verify-a-running-pipeline.md#read-the-result";
+                    case NOT_CLEAN -> "Not clean. What to do: docs/how-to/find-and-repair-events.md#read-the-result";
                     case UNDECIDED ->
                         "Undecided: no fault was found, but " + String.join(", and ", result.doubts()) + ".";
                 });

@@ -19,7 +19,7 @@ DO $$ BEGIN
         WHERE refobjid IN (to_regrole('@owner@'), to_regrole('@inbox_owner@')) AND deptype = 'o' AND datname <> current_database())
     THEN
         RAISE EXCEPTION 'the roles of the pipeline @name@ serve another database'
-            USING HINT = 'Run outboxctl init with another --name. See docs/how-to/your-own-names.md#shared-roles.';
+            USING HINT = 'Run outboxctl init with another --name. See docs/how-to/install.md#shared-roles.';
     END IF;
 END $$;
 SELECT format('CREATE ROLE %I %s', name, login) FROM (VALUES

@@ -56,7 +56,8 @@ public record LogPositions(Map<String, Map<Integer, Entry>> topics) {
             return JSON.readValue(json, LogPositions.class);
         } catch (JsonProcessingException e) {
             throw new OperationException(
-                    "a checkpoint is unreadable; restart the audit (docs/how-to/audit-delivery.md)", e);
+                    "a checkpoint is unreadable; restart the audit (docs/how-to/find-and-repair-events.md#audit-delivery)",
+                    e);
         }
     }
 

@@ -53,14 +53,14 @@ public final class ReusedIds {
                         + ranges.stream().limit(MAX_SHOWN).collect(Collectors.joining(", "))
                         + (ranges.size() > MAX_SHOWN ? " and others up to " + ranges.get(ranges.size() - 1) : "")
                         + ". Consumers that deduplicate on the id header drop the newer events."
-                        + " See docs/how-to/fail-over.md#reused-ids.");
+                        + " See docs/how-to/recover-and-fail-over.md#reused-ids.");
     }
 
     /** Explains the records that {@link RecordMatcher} cannot attribute. */
     public static String describeUnproven(long events) {
         return "ID_UNPROVEN: For " + Words.count(events, "event")
                 + ", neither a time nor the content shows that Kafka's record belongs to the row, and a failover or restore may"
-                + " have reused the id. See docs/reference/delivery-rule.md#reused-ids.";
+                + " have reused the id. See docs/concepts/how-it-works.md#reused-ids.";
     }
 
     private static boolean follows(String id, String previous) {

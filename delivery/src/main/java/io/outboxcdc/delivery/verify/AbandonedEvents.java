@@ -92,7 +92,7 @@ final class AbandonedEvents implements FindingSink {
                         ? "No row was found for the last " + Words.count(newest.size(), "event")
                                 + " before it, so lost rows cannot be told from deleted ones. All count as unknown."
                         : "The last " + Words.count(events().size(), "event before it has", "events before it have")
-                                + " no row. See docs/how-to/fail-over.md#after-a-failover."));
+                                + " no row. See docs/how-to/recover-and-fail-over.md#after-a-failover."));
     }
 
     private OptionalLong lastWithRow() {

@@ -42,7 +42,7 @@ final class Notes {
             add(
                     absences.held() > 0,
                     Words.count(absences.held(), "of the events on the way is", "of the events on the way are")
-                            + " held after a dead letter: see docs/how-to/release-a-held-aggregate.md.");
+                            + " held after a dead letter: see docs/how-to/find-and-repair-events.md#release-a-held-aggregate.");
             scope();
             order();
         }

@@ -158,7 +158,7 @@ final class LossStates {
     /** Names no time to replay from, because no sample shows when the oldest undelivered event was written. */
     private static String replayAdvice(Observation sample) {
         return "run outboxctl slot recover " + sample.expected().slot() + ", which finds those that Kafka lacks."
-                + " Without access to Kafka or Connect, see docs/how-to/recover-a-slot.md.";
+                + " Without access to Kafka or Connect, see docs/how-to/recover-and-fail-over.md#recover-a-slot.";
     }
 
     private static String asLastSeen(Observation sample) {

@@ -140,7 +140,7 @@ public record Stage(
                     "Connector",
                     DEGRADED,
                     "RUNNING, but [transforms] has no router, so no event reaches its topic. Add OutboxRouter,"
-                            + " then replay those events: docs/how-to/find-and-replay-events.md#replay-events");
+                            + " then replay those events: docs/how-to/find-and-repair-events.md#replay-events");
         }
         if (!stalled && sample.recovery().isPresent()) {
             return new Stage(

@@ -218,7 +218,7 @@ class DeployCommandIT extends OnSharedPipeline {
         assertThat(run.errorLines())
                 .singleElement()
                 .asString()
-                .contains("autocreation is disabled", "recover-a-slot.md#after-a-dropped-publication");
+                .contains("autocreation is disabled", "recover-and-fail-over.md#after-a-dropped-publication");
         connect().delete("failing");
     }
 

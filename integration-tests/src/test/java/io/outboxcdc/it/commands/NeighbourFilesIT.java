@@ -24,7 +24,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 @Tag("ci")
 class NeighbourFilesIT {
 
-    private static final String PAGE = "docs/how-to/install-the-router.md";
+    private static final String PAGE = "docs/how-to/tls-and-kubernetes.md#generated-files";
     private static final String PASSWORD_FILE = "--password-file=/opt/kafka/secrets/db";
     private static final String PATTERN = "config.providers.env.param.allowlist.pattern";
     private static final String PATHS = "config.providers.file.param.allowed.paths";

@@ -88,7 +88,7 @@ class SharedChecksIT extends OnSharedPipeline {
 
         String statements = finding[1].substring(finding[1].indexOf("ALTER"));
         assertThat(finding[0]).contains(object);
-        assertThat(finding[1]).contains("recover-a-slot.md#after-a-dropped-publication");
+        assertThat(finding[1]).contains("recover-and-fail-over.md#after-a-dropped-publication");
         await().atMost(SOON)
                 .untilAsserted(() -> assertThat(TestMonitors.detail(monitor.url())
                                 .at("/slots/0")

@@ -84,7 +84,7 @@ final class ReleasedPipeline implements AutoCloseable {
     }
 
     void runInstallerWithTheReleasesJar() throws IOException, InterruptedException {
-        typeBesideInstaller(DocumentedBlocks.in("docs/how-to/install-the-plugin.md", "Upgrade the plugin", "sh")
+        typeBesideInstaller(DocumentedBlocks.in("docs/how-to/install.md", "Upgrade the plugin", "sh")
                 .get(0));
     }
 

@@ -33,7 +33,7 @@ final class ComposeStack implements AutoCloseable {
     static final String UP = "docker compose up -d --wait";
     static final Duration RECOVERY = Duration.ofMinutes(3);
 
-    private static final String PAGE = "docs/how-to/run-the-stack-in-containers.md";
+    private static final String PAGE = "docs/tutorial/first-event.md#run-in-containers";
     private static final List<String> BUILT = List.of("CONNECT", "MONITOR");
     private static final List<String> PUBLISHED =
             List.of("POSTGRES", "KAFKA", "CONNECT", "MONITOR", "PROMETHEUS", "ALERTMANAGER");

@@ -31,7 +31,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 @Tag("full")
 class NewSlotIT extends OperatedPipeline {
 
-    private static final String PAGE = "docs/how-to/move-to-a-new-slot.md";
+    private static final String PAGE = "docs/how-to/maintain.md#move-to-a-new-slot";
     private static final String TOPIC = "outbox.event.order";
 
     /** The ways in which a connector comes to have no offset. */

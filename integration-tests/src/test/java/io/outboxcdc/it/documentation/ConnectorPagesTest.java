@@ -49,7 +49,7 @@ class ConnectorPagesTest {
 
     @Test
     void theExactlyOncePageHasTheLinesThatTheProgramsAdd() throws IOException {
-        String lines = DocumentedBlocks.of("docs/how-to/enable-exactly-once.md", "json")
+        String lines = DocumentedBlocks.of("docs/how-to/install.md#enable-exactly-once", "json")
                 .get(0);
 
         assertThat(ConnectorVariant.settings("{" + lines.strip().replaceFirst(",$", "}")))

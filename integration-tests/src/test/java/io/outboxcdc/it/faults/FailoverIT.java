@@ -25,13 +25,13 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
 /**
- * Kills the primary and follows docs/how-to/fail-over.md. Kafka must have every acknowledged event, and none that the
+ * Kills the primary and follows docs/how-to/recover-and-fail-over.md#fail-over. Kafka must have every acknowledged event, and none that the
  * new primary lacks.
  */
 @Tag("faults")
 class FailoverIT {
 
-    private static final String PAGE = "docs/how-to/fail-over.md";
+    private static final String PAGE = "docs/how-to/recover-and-fail-over.md#fail-over";
 
     private static final int NOBODY = 1;
 

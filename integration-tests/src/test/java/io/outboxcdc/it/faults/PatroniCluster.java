@@ -126,7 +126,9 @@ final class PatroniCluster implements DatabaseCluster {
 
     @Override
     public void prepareStandby() throws Exception {
-        configure(DocumentedBlocks.of("docs/how-to/fail-over.md", "yaml").get(0).replace("shop", "postgres"));
+        configure(DocumentedBlocks.of("docs/how-to/recover-and-fail-over.md#fail-over", "yaml")
+                .get(0)
+                .replace("shop", "postgres"));
         String now = DatabaseCluster.query(address(), "SELECT pg_current_wal_lsn()");
         DatabaseCluster.awaitTrue(
                 standby(),

@@ -22,7 +22,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 /**
- * Tests the publication guard, and the steps of docs/how-to/recover-a-slot.md#after-a-dropped-publication for when it
+ * Tests the publication guard, and the steps of docs/how-to/recover-and-fail-over.md#after-a-dropped-publication for when it
  * was bypassed.
  */
 @Tag("faults")

@@ -97,7 +97,7 @@ class ShardCutoverIT extends PipelineTrials {
         }
     }
 
-    /** The steps of "If the old slot is lost or advanced" in docs/how-to/scale-out.md. */
+    /** The steps of "If the old slot is lost or advanced" in docs/how-to/maintain.md#shards. */
     private void replayIntoTheNewSlot(String since) throws Exception {
         for (String name : List.of("outbox", SHARDS.get(0), SHARDS.get(1))) {
             connect().delete(name);

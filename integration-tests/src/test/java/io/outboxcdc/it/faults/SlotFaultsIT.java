@@ -19,7 +19,7 @@ import java.time.Duration;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
-/** Whatever becomes of a slot: nothing is lost after the steps of docs/how-to/recover-a-slot.md. */
+/** Whatever becomes of a slot: nothing is lost after the steps of docs/how-to/recover-and-fail-over.md#recover-a-slot. */
 class SlotFaultsIT extends PipelineTrials {
 
     private static final Duration SOON = Duration.ofMinutes(5);
@@ -164,7 +164,7 @@ class SlotFaultsIT extends PipelineTrials {
     }
 
     private void sendAgain(String since) throws Exception {
-        String again = DocumentedSql.of("how-to/recover-a-slot.md", "Without outboxctl")
+        String again = DocumentedSql.of("how-to/recover-and-fail-over.md#recover-a-slot", "Without outboxctl")
                 .get(0);
         stack.execute(again.replace("2026-01-31 12:00+00", since));
     }

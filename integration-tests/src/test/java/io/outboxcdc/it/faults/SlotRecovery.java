@@ -12,10 +12,10 @@ import java.util.regex.Pattern;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-/** The one command of docs/how-to/recover-a-slot.md, with what has to be done before and after it. */
+/** The one command of docs/how-to/recover-and-fail-over.md#recover-a-slot, with what has to be done before and after it. */
 final class SlotRecovery {
 
-    private static final String PAGE = "docs/how-to/recover-a-slot.md";
+    private static final String PAGE = "docs/how-to/recover-and-fail-over.md#recover-a-slot";
     private static final Pattern SERVER = Pattern.compile("--server (\\d+)");
 
     private SlotRecovery() {}

@@ -57,7 +57,7 @@ final class SynchronizedPair implements DatabaseCluster {
         }
         TestServer standby = servers.getLast();
         standby.run(
-                DocumentedBlocks.in("docs/how-to/fail-over.md", "Fail back", "sql")
+                DocumentedBlocks.in("docs/how-to/recover-and-fail-over.md#fail-over", "Fail back", "sql")
                         .get(0)
                         .replace("db2", "standby"),
                 "ALTER SYSTEM SET sync_replication_slots = on",

@@ -35,8 +35,8 @@ class EventPagesIT extends OperatedPipeline {
 
     @Test
     void theInsertedTraceReachesTheRecord() throws Exception {
-        String insert =
-                DocumentedBlocks.of("docs/how-to/trace-events.md", "sql").get(0);
+        String insert = DocumentedBlocks.of("docs/how-to/write-events.md#trace-events", "sql")
+                .get(0);
 
         UUID id = UUID.fromString(outbox.text(insert.replace(";", " RETURNING id")));
 
@@ -59,7 +59,7 @@ class EventPagesIT extends OperatedPipeline {
         run(0, "deadletters discard --yes " + invalid);
         topics.await("outbox.event.customer", held, SOON);
         outbox.execute("SET ROLE outbox_owner; "
-                + DocumentedBlocks.of("docs/reference/tables.md", "sql").get(0));
+                + DocumentedBlocks.of("docs/how-to/maintain.md#tables", "sql").get(0));
 
         await().atMost(SOON)
                 .untilAsserted(

@@ -21,7 +21,7 @@ import static org.awaitility.Awaitility.await;
 record LifecyclePages(Path folder, Terminal terminal, LocalStack stack) {
 
     void rotatePasswords() throws Exception {
-        List<String> steps = steps("rotate-passwords");
+        List<String> steps = steps("docs/how-to/tls-and-kubernetes.md#rotate-passwords");
         assertThat(steps).hasSize(4);
 
         run("OUTBOX_DB_PASSWORD=rotated; " + steps.get(0));
@@ -35,7 +35,7 @@ record LifecyclePages(Path folder, Terminal terminal, LocalStack stack) {
     }
 
     void removePipeline() throws Exception {
-        List<String> steps = steps("remove-a-pipeline");
+        List<String> steps = steps("docs/how-to/maintain.md#remove-a-pipeline");
         assertThat(terminal.start(steps.get(2)).awaitExit(3))
                 .as("while the connector runs")
                 .contains("slot outbox");
@@ -66,7 +66,7 @@ record LifecyclePages(Path folder, Terminal terminal, LocalStack stack) {
     }
 
     private static List<String> steps(String page) {
-        return DocumentedBlocks.of("docs/how-to/" + page + ".md", "sh");
+        return DocumentedBlocks.of(page, "sh");
     }
 
     private String run(String script) throws Exception {

@@ -33,7 +33,7 @@ import static org.awaitility.Awaitility.await;
 @Tag("full")
 @RequiresProgram("tar")
 class LivePluginUpgradeIT {
-    private static final String PAGE = "docs/how-to/install-the-plugin.md";
+    private static final String PAGE = "docs/how-to/install.md#install-the-plugin";
     private static final String OWN_TOPIC = "outbox.event.invoice";
 
     private final List<UUID> stockEvents = new ArrayList<>();

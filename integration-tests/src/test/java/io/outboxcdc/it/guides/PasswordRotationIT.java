@@ -32,7 +32,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 @RequiresProgram("mvn")
 class PasswordRotationIT {
 
-    private static final String PAGE = "docs/how-to/rotate-passwords.md";
+    private static final String PAGE = "docs/how-to/tls-and-kubernetes.md#rotate-passwords";
     private static final String PASSWORD = "new \\ pass#word=$1";
 
     @Test

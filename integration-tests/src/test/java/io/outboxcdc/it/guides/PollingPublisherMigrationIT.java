@@ -57,7 +57,7 @@ class PollingPublisherMigrationIT {
 
     @Test
     void eachEventIsSentOnceAndInOrderWhileTheOlderPublisherIsReplaced() throws Exception {
-        List<String> blocks = DocumentedSql.of("how-to/migrate-from-a-polling-publisher.md");
+        List<String> blocks = DocumentedSql.of("how-to/write-events.md#migrate-from-your-own-poller");
         String olderTable = blocks.get(0);
         String trial = blocks.get(1);
         String cut = blocks.get(2);

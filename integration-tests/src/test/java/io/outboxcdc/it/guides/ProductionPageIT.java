@@ -44,7 +44,7 @@ class ProductionPageIT {
 
     private static final Duration TIMEOUT = Duration.ofMinutes(3);
 
-    private final PageSteps steps = new PageSteps("docs/how-to/install-the-router.md");
+    private final PageSteps steps = new PageSteps("docs/how-to/tls-and-kubernetes.md#generated-files");
     private Path folder;
     private Terminal terminal;
 

@@ -42,8 +42,8 @@ import static org.assertj.core.api.Assertions.assertThatExceptionOfType;
 @RequiresProgram({"curl", "tar", "psql", "openssl"})
 class ReadmeToProductionIT extends SharedServers {
 
-    private static final String PRODUCTION = "docs/how-to/go-to-production.md";
-    private static final String EXACTLY_ONCE = "docs/how-to/enable-exactly-once.md";
+    private static final String PRODUCTION = "docs/how-to/install.md#go-to-production";
+    private static final String EXACTLY_ONCE = "docs/how-to/install.md#enable-exactly-once";
     private static final String INVOICES = "outbox.event.invoice";
     private static final String WAL_LIMIT = "max_slot_wal_keep_size";
     private static final String CLEAN = "Errors: 0. Warnings: 0.";

@@ -22,7 +22,8 @@ import static org.assertj.core.api.Assertions.assertThat;
 class ReleasedPagesIT extends SharedServers {
 
     private static final String README = "README.md";
-    private static final String PRODUCTION = "docs/how-to/go-to-production.md";
+    private static final String PRODUCTION =
+            Path.of("docs", "how-to", "go-to-production.md").toString();
     private static final String CONNECTOR_FILE = "connector-configs/minimal/outbox-connector.json";
     private static final String MONITOR_FILE = "connector-configs/minimal/slot-monitor.properties";
 

@@ -93,7 +93,7 @@ class StockPipelineSwitchIT {
 
             stack.connect().delete("shop");
             await().atMost(SOON).until(() -> !database.slotIsRead("debezium"));
-            database.execute(DocumentedBlocks.of("docs/how-to/remove-a-pipeline.md", "sql")
+            database.execute(DocumentedBlocks.of("docs/how-to/maintain.md#remove-a-pipeline", "sql")
                     .get(0));
             assertThat(database.number("SELECT count(*) FROM pg_replication_slots"))
                     .isZero();

@@ -78,7 +78,7 @@ class ConnectMetricsIT {
             strings = {
                 "monitoring/grafana/outbox-pipeline.json",
                 "monitoring/prometheus/outbox-connect-alerts.yml",
-                "docs/how-to/watch-the-connect-worker.md"
+                "docs/how-to/monitoring.md#monitor-the-worker"
             })
     void everyMetricThatIsNamedIsProduced(String file) throws IOException {
         Set<String> named = METRIC.matcher(Files.readString(TestHome.path().resolve(file)))
@@ -92,7 +92,7 @@ class ConnectMetricsIT {
 
     @Test
     void everythingThatTheRouterCountsIsThere() throws IOException {
-        String page = Files.readString(TestHome.path().resolve("docs/reference/router-options.md"));
+        String page = Files.readString(TestHome.path().resolve("docs/reference/connector-settings.md"));
         List<String> expected = page.lines()
                 .filter(line -> line.startsWith("| `"))
                 .flatMap(line -> series(line.split("\\|", -1)))

@@ -40,7 +40,7 @@ import static org.awaitility.Awaitility.await;
 @RequiresProgram("mvn")
 class AvroRegistryIT {
 
-    private static final String PAGE = "docs/how-to/use-avro.md";
+    private static final String PAGE = "docs/how-to/write-events.md#avro";
     private static final String FIRST = "{\"n\": 1}";
     private static final String COMPATIBLE = "{\"n\": 2, \"note\": \"confidential\"}";
     private static final String INCOMPATIBLE = "{\"n\": \"confidential\"}";

@@ -169,7 +169,7 @@ abstract class PipelineContract {
     void aDeadLetterIsRedrivenAsDocumented() throws Exception {
         UUID id = outbox.insertUnchecked(OutboxRow.of("a/b").key("again"));
         topics.await("outbox.dead-letter", id, SOON);
-        String page = Files.readString(TestHome.path().resolve("docs/how-to/redrive-dead-letters.md"));
+        String page = Files.readString(TestHome.path().resolve("docs/how-to/find-and-repair-events.md"));
         int begin = page.indexOf("WITH again");
 
         outbox.execute(page.substring(begin, page.indexOf("```", begin))

@@ -19,7 +19,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 @Tag("ci")
 public class WireContractIT extends OperatedPipeline {
 
-    public static final String PAGE = "docs/reference/wire-contract.md";
+    public static final String PAGE = "docs/how-to/write-events.md#record-format";
 
     @Test
     void theCloudEventAndTheDeadLetterMatchThePage(@TempDir Path folder) throws Exception {

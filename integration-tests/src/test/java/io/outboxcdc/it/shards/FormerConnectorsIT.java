@@ -16,7 +16,7 @@ import java.util.UUID;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
-/** Steps 5 to 7 of docs/how-to/scale-out.md leave the new connectors alone, between any two numbers of shards. */
+/** Steps 5 to 7 of docs/how-to/maintain.md#shards leave the new connectors alone, between any two numbers of shards. */
 @Tag("full")
 class FormerConnectorsIT extends OperatedPipeline {
     @Test

@@ -23,7 +23,7 @@ import static io.outboxcdc.it.fixture.ShardedStack.SOON;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
-/** The procedure of docs/how-to/scale-out.md on two workers, followed by the loss of one, while applications keep writing. */
+/** The procedure of docs/how-to/maintain.md#shards on two workers, followed by the loss of one, while applications keep writing. */
 @Tag("full")
 class ScaleOutIT {
 

@@ -226,7 +226,7 @@ class VerifyIT extends VerifiedPipeline {
         VerifyRun whole = verify();
 
         assertThat(whole.ids("unknown")).contains(id.toString());
-        assertThat(whole.result().output()).contains("fail-over.md#after-a-failover");
+        assertThat(whole.result().output()).contains("recover-and-fail-over.md#after-a-failover");
         VerifyRun nothing = verify("--aggregate-type", "cleaned");
         assertThat(nothing.result().exitCode())
                 .as("nothing was compared, which proves nothing")

@@ -35,7 +35,7 @@ class PrometheusRulesTest {
 
     private enum Rules {
         OF_SLOTS("outbox-slot-alerts", "docs/how-to/react-to-a-slot-alert.md"),
-        OF_WORKERS("outbox-connect-alerts", "docs/how-to/watch-the-connect-worker.md");
+        OF_WORKERS("outbox-connect-alerts", "docs/how-to/monitoring.md#monitor-the-worker");
 
         private final String file;
         private final String tests;

@@ -47,9 +47,9 @@ class DocumentationLinksTest {
         assertThat(brokenPointers(HOME)).isEmpty();
     }
 
-    /** Installations of the last release keep printing these links, and their users open them in a checkout or in the monitor. */
+    /** Users' own alert rules link to these sections of the runbook, in a checkout or in the monitor. */
     @Test
-    void everyLinkThatTheLastReleasePrintsResolvesInTheRepositoryAndInTheMonitor() throws IOException {
+    void everyRunbookLinkOfTheLastReleaseResolvesInTheRepositoryAndInTheMonitor() throws IOException {
         List<String> printed =
                 Files.readAllLines(Path.of("src/test/resources/io/outboxcdc/monitor/serve/printed-links.txt"));
         List<String> broken = new ArrayList<>();

@@ -16,10 +16,10 @@ class ManualTest {
 
     @ParameterizedTest
     @CsvSource({
-        "concepts/architecture.md, images/processes.svg",
-        "concepts/guarantees.md, images/slot-and-offset.svg",
-        "how-to/check-pipeline-health.md, images/repairs.svg",
-        "reference/performance.md, drain.svg"
+        "concepts/how-it-works.md, images/processes.svg",
+        "concepts/how-it-works.md, images/slot-and-offset.svg",
+        "how-to/monitoring.md, images/repairs.svg",
+        "reference/versions-and-figures.md, drain.svg"
     })
     void aPageEmbedsItsPicture(String page, String picture) throws IOException {
         String content = Base64.getEncoder().encodeToString(Files.readAllBytes(Path.of("../docs", picture)));

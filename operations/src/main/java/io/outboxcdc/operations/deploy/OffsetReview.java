@@ -21,7 +21,7 @@ import java.util.Optional;
 /** Turns the {@link OffsetCheck} of a deployment into findings. */
 final class OffsetReview {
 
-    private static final String RECOVER = "see docs/how-to/recover-a-slot.md";
+    private static final String RECOVER = "see docs/how-to/recover-and-fail-over.md#recover-a-slot";
 
     private OffsetReview() {}
 

@@ -50,7 +50,7 @@ final class WorkerReview {
         String problem = "the worker refuses " + setting + ": " + error;
         String login = "the worker cannot log in to the database as "
                 + Pipeline.of(settings).settings().text("database.user").orElse("database.user");
-        String rotation = " After a password change, see docs/how-to/rotate-passwords.md.";
+        String rotation = " After a password change, see docs/how-to/tls-and-kubernetes.md#rotate-passwords.";
         if (error.contains("authentication failed")) {
             return Finding.error(
                     setting,

@@ -102,7 +102,7 @@ public record TransactionSupport(KafkaCluster kafka, Optional<Log> log) {
                     "with transaction.version=2 or later, a race in the producer's commit can hang a source connector"
                             + " other than OutboxConnector, and duplicate its records",
                     "If the workers run such connectors, move the outbox to other workers, or downgrade that feature;"
-                            + " see docs/how-to/enable-exactly-once.md#1-check-the-brokers."));
+                            + " see docs/how-to/install.md#1-check-the-brokers."));
         }
         return findings;
     }

@@ -44,7 +44,7 @@ final class FormerDelivery {
     private static String describe(String difference) {
         return "the slot's events were last delivered " + difference
                 + ". If this database is a copy, a recovery would publish its original's events:"
-                + " see docs/how-to/recover-a-slot.md#refresh-staging-from-production.";
+                + " see docs/how-to/recover-and-fail-over.md#refresh-staging-from-production.";
     }
 
     private static String clusterId(Properties client) throws InterruptedException {

@@ -33,6 +33,6 @@ public record ListOutcome(long listed, long delivered, long gone) {
 
     public static String describeGone(long rows) {
         return "[LISTED_ROWS_GONE] " + Words.count(rows, "row was", "rows were")
-                + " deleted or moved before the connector could read them. See docs/how-to/recover-a-slot.md#your-own-table.";
+                + " deleted or moved before the connector could read them. See docs/how-to/recover-and-fail-over.md#your-own-table.";
     }
 }

@@ -39,7 +39,7 @@ public record RecoveryReadiness(Connection connection, Pipeline pipeline) {
                     "RECOVERY_REINSERTS",
                     "a recovery would reinsert the rows, and refuse a backlog that exceeds max_slot_wal_keep_size, because "
                             + obstacle.get(),
-                    "See docs/reference/repairs.md#when-rows-are-reinserted."));
+                    "See docs/how-to/recover-and-fail-over.md#when-rows-are-reinserted."));
         }
         for (MappedTable table : tables) {
             new RecoveryLogins(connection, table.id()).finding().ifPresent(findings::add);
@@ -55,7 +55,7 @@ public record RecoveryReadiness(Connection connection, Pipeline pipeline) {
                     finding(
                             NEEDS_OPERATOR,
                             WOULD_REFUSE + loss,
-                            "Remove the cause, or plan to recover manually with --accept-loss. See docs/how-to/recover-a-slot.md#recover-unattended."));
+                            "Remove the cause, or plan to recover manually with --accept-loss. See docs/how-to/recover-and-fail-over.md#recover-unattended."));
         }
         if (RecoveryPreflight.choseSnapshots(pipeline)) {
             findings.add(finding(

@@ -17,7 +17,7 @@ import java.util.Map;
 public record SharedRoles(Connection connection, Map<String, String> settings) {
 
     private static final String SETTING = "outbox.shared_roles";
-    private static final String PAGE = " See docs/how-to/your-own-names.md#shared-roles.";
+    private static final String PAGE = " See docs/how-to/install.md#shared-roles.";
 
     private static final String OTHER_DATABASES = """
             SELECT DISTINCT datname FROM pg_shdepend JOIN pg_database d ON d.oid = dbid

@@ -89,7 +89,8 @@ class RecoveryPlanTest {
     })
     void theOffsetProvesNoDeliveryUnlessTheFailureRulesOutALossInKafka(
             String code, String token, boolean contradicted) {
-        for (String wording : List.of("Failed.", "See docs/how-to/recover-from-kafka-data-loss.md.")) {
+        for (String wording :
+                List.of("Failed.", "See docs/how-to/recover-and-fail-over.md#recover-from-kafka-data-loss.")) {
             RecoveryFacts facts = new RecoveryFacts(
                     SlotStatus.IDLE,
                     OffsetStatus.GAP,

@@ -52,7 +52,7 @@ public final class PipelineIdentity {
                 "Check --bootstrap-servers and --jdbc-url, or those settings in the configuration file."
                         + " Only if you have moved the pipeline or recreated its broker or topics, run this as the outbox's owner: "
                         + recorded.recordMove().replace(RecordedCluster.NEW_ID, Sql.literal(clusterId))
-                        + " See docs/how-to/recover-from-kafka-data-loss.md#move-to-another-kafka-cluster."));
+                        + " See docs/how-to/recover-and-fail-over.md#move-to-another-kafka-cluster."));
     }
 
     /** A standby counts as its primary. */

@@ -18,7 +18,7 @@ public final class FailoverChecks {
     public static final String NOT_CHECKED = "FAILOVER_NOT_CHECKED";
 
     private static final String WITHOUT_SLOT = "STANDBY_WITHOUT_SLOT";
-    private static final String PAGE = "docs/how-to/fail-over.md";
+    private static final String PAGE = "docs/how-to/recover-and-fail-over.md#fail-over";
 
     private final String name;
     private final ClusterNode primary;
@@ -89,8 +89,8 @@ public final class FailoverChecks {
             on.warn(
                     "SLOT_LEFTOVER",
                     problem + ", as on a demoted primary: unless a tool advances it, it retains WAL",
-                    "Run slot-monitor --once on that standby, which shows whether the slot advances; see " + PAGE
-                            + "#fail-back.");
+                    "Run slot-monitor --once on that standby, which shows whether the slot advances; see "
+                            + "docs/how-to/recover-and-fail-over.md#fail-back.");
         } else {
             on.info(NOT_CHECKED, problem, "Check that it advances, or pass --patroni-url.");
         }

@@ -23,7 +23,7 @@ record ShardChecks(Pipeline pipeline, Facts facts, Shard own, Findings out) {
 
     static final String REAPPLY = "Reapply sql/30_publication.sql, then run outboxctl verify.";
 
-    private static final String GUIDE = "See docs/how-to/scale-out.md.";
+    private static final String GUIDE = "See docs/how-to/maintain.md#shards.";
 
     static void run(Pipeline pipeline, Facts facts, Findings out) {
         pipeline.publication()

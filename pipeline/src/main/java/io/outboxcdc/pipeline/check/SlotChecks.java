@@ -11,7 +11,7 @@ final class SlotChecks {
 
     private static final String RENAME =
             "Choose another slot.name. SET outbox.slot_name to it, then apply sql/40_slot.sql and sql/50_grants.sql.";
-    private static final String RECOVER = "docs/how-to/recover-a-slot.md.";
+    private static final String RECOVER = "docs/how-to/recover-and-fail-over.md#recover-a-slot.";
 
     private SlotChecks() {}
 
@@ -42,7 +42,7 @@ final class SlotChecks {
                                 ? "publish the rows that are still in the table, in any order"
                                 : "miss every row committed before"),
                 "If the slot existed before, run outboxctl slot recover; see " + RECOVER
-                        + " If you have changed slot.name, restore it, or see docs/how-to/move-to-a-new-slot.md."
+                        + " If you have changed slot.name, restore it, or see docs/how-to/maintain.md#move-to-a-new-slot."
                         + " For a new pipeline, run outboxctl schema apply. To publish the rows of your own table in order, create the connector"
                         + " through Connect's REST API, and then recover its slot."
                         + " If it has no undelivered row, create the slot after the publication:"

@@ -10,7 +10,7 @@ import java.util.stream.Stream;
 final class UpstreamErrors {
 
     static final String PUBLICATION_FIX =
-            "Correct publication.name. If the publication was dropped, follow docs/how-to/recover-a-slot.md#after-a-dropped-publication.";
+            "Correct publication.name. If the publication was dropped, follow docs/how-to/recover-and-fail-over.md#after-a-dropped-publication.";
     static final String SLOT_IN_USE_FIX =
             "Another client reads this slot. Stop it, or wait for wal_sender_timeout if it has died."
                     + " Only a second pipeline needs another slot.name.";
@@ -52,7 +52,7 @@ final class UpstreamErrors {
             Map.entry(
                     "password authentication failed|role .* (does not exist|is not)",
                     "Correct database.user and database.password, or the password file or variable that they refer to;"
-                            + " see docs/how-to/rotate-passwords.md."),
+                            + " see docs/how-to/tls-and-kubernetes.md#rotate-passwords."),
             Map.entry("(?i)publication .*(does not exist|disabled)", PUBLICATION_FIX),
             Map.entry("slot .* is active", SLOT_IN_USE_FIX),
             Map.entry(

@@ -29,7 +29,7 @@ class RewordedFailureTest {
             "Anders gesagt.",
             "slot.name is outbox, which does not exist. OutboxRouter cannot start. The slot is active for another client."
                     + " Outbox row 7 was updated, but only inserts are published. PostgreSQL cannot send a row. Event id 7:"
-                    + " they went to cluster A (docs/how-to/recover-from-kafka-data-loss.md). SLOT_LOST: OFFSET_GAP:"
+                    + " they went to cluster A (docs/how-to/recover-and-fail-over.md#recover-from-kafka-data-loss). SLOT_LOST: OFFSET_GAP:"
                     + " Run: outboxctl slot recover [reason=KAFKA_LOST]",
             "Two\nlines.");
 

@@ -110,7 +110,7 @@ public final class ClusterCheck {
                 + ", but the events of " + sql.table() + " go to " + own
                 + ". Correct that setting or jdbc.url. If you have moved the pipeline, recreated its broker or deleted"
                 + " its position topic, stop every relay and run this as the outbox's owner: " + record.moveTo(id)
-                + " See docs/how-to/recover-from-kafka-data-loss.md#move-to-another-kafka-cluster");
+                + " See docs/how-to/recover-and-fail-over.md#move-to-another-kafka-cluster");
     }
 
     private ClusterIds ask(Set<String> topics, @Nullable Integer timeoutMillis) {

@@ -20,7 +20,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 /** The tables of the reference page are what the code declares. */
 class ReferencePageTest {
 
-    private static final Path PAGE = Path.of("../docs/reference/polling-relay.md");
+    private static final Path PAGE = Path.of("../docs/how-to/run-the-polling-relay.md");
 
     @Test
     void theTableOfOptionsIsWhatIsDeclared() throws IOException {

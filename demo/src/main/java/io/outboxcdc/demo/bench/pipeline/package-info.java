@@ -1,4 +1,4 @@
-/** Benchmarks whole pipelines side by side on one local stack. The method is in docs/reference/performance.md. */
+/** Benchmarks whole pipelines side by side on one local stack. The method is in docs/reference/versions-and-figures.md#performance. */
 @NullMarked
 package io.outboxcdc.demo.bench.pipeline;
 

@@ -265,7 +265,7 @@ class RedeliveryIT extends EachPostgresVersion {
         assertThat(database.insertsInSlot()).isEqualTo(2);
     }
 
-    /** The steps of docs/how-to/recover-a-slot.md. */
+    /** The steps of docs/how-to/recover-and-fail-over.md#recover-a-slot. */
     @Test
     void aManualReplayKeepsTheOrderAcrossPartitions(@TempDir Path slot) throws Exception {
         Upkeep upkeep = Upkeep.of(database, "day");

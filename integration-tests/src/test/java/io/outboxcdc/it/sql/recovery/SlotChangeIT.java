@@ -179,6 +179,6 @@ class SlotChangeIT extends EachPostgresVersion {
     private static void assertRefused(TaskStart task, Map<String, ?> offset) {
         assertThatThrownBy(() -> task.from(offset))
                 .isInstanceOf(ConfigException.class)
-                .hasMessageContainingAll("slot.name", "next", "slot outbox", "move-to-a-new-slot.md");
+                .hasMessageContainingAll("slot.name", "next", "slot outbox", "maintain.md#move-to-a-new-slot");
     }
 }

@@ -24,7 +24,7 @@ import static io.outboxcdc.it.sql.fixture.Upkeep.objects;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
-/** The steps of docs/how-to/keep-the-outbox-small.md#partition-an-existing-outbox, as far as a database shows them. */
+/** The steps of docs/how-to/maintain.md#partition-an-existing-outbox, as far as a database shows them. */
 @Tag("ci")
 class PartitionMoveIT extends EachPostgresVersion {
     private static final String PUBLISHED = "SELECT DISTINCT array_to_string(array(SELECT attname FROM pg_attribute"
@@ -180,7 +180,7 @@ class PartitionMoveIT extends EachPostgresVersion {
         assertThatThrownBy(this::prepare)
                 .hasMessageContaining("is \"hour\" and public.outbox_next is partitioned by day")
                 .hasMessageContaining("undo this step");
-        database.run(DocumentedSql.of("how-to/keep-the-outbox-small.md", "Partition an existing outbox")
+        database.run(DocumentedSql.of("how-to/maintain.md#retention", "Partition an existing outbox")
                 .get(0));
         prepare();
         database.run("RESET outbox.partition_by");

@@ -117,9 +117,8 @@ class InstallationPagesIT extends EachPostgresVersion {
         String settings = "SELECT (name, setting) FROM pg_settings WHERE source !~ 'session|client' ORDER BY 1";
         List<String> before = database.query(settings);
         apply(List.of("DB", "MONITOR", "MAINTENANCE", "RECOVERY"));
-        String review = Files.readString(TestHome.path().resolve(PAGE))
-                .split("## " + REVIEW + "\n", 2)[1]
-                .split("\n## ", 2)[0];
+        String review =
+                DocumentedBlocks.text(PAGE).split("## " + REVIEW + "\n", 2)[1].split("\n## ", 2)[0];
 
         assertThat(Pattern.compile("(?m)^\\| (`\\w+` \\| [^|]+) \\|")
                         .matcher(review)
@@ -217,7 +216,7 @@ class InstallationPagesIT extends EachPostgresVersion {
     }
 
     private static String dropRoles() {
-        return DocumentedBlocks.in("docs/how-to/remove-a-pipeline.md", "Drop the roles", "sql")
+        return DocumentedBlocks.in("docs/how-to/maintain.md#remove-a-pipeline", "Drop the roles", "sql")
                 .get(0);
     }
 

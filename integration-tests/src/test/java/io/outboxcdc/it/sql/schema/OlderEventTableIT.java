@@ -24,7 +24,7 @@ class OlderEventTableIT {
     @MethodSource("io.outboxcdc.it.sql.fixture.PostgresVersion#available")
     @Tag("ci")
     void anEventThatTheOlderTableDiscardsIsNotPublished(PostgresVersion version) throws SQLException {
-        List<String> blocks = DocumentedSql.of("how-to/migrate-from-a-polling-publisher.md");
+        List<String> blocks = DocumentedSql.of("how-to/write-events.md#migrate-from-your-own-poller");
         String olderTable = blocks.get(0);
         String cut = blocks.get(2);
         String write = "INSERT INTO event (number, aggregate_type, aggregate_id, event_type, payload)"

@@ -66,7 +66,7 @@ class SlotIT extends EachPostgresVersion {
         assertThat(database.query(SLOTS)).isEmpty();
     }
 
-    /** The steps of docs/how-to/recover-a-slot.md. */
+    /** The steps of docs/how-to/recover-and-fail-over.md#recover-a-slot. */
     @Test
     void eventsOfALostSlotAreReplayedAsDocumented(@TempDir Path slot, @TempDir Path grants) throws Exception {
         database.apply();
@@ -78,7 +78,7 @@ class SlotIT extends EachPostgresVersion {
                 "REVOKE INSERT ON outbox FROM outbox_writer", "DELETE FROM outbox_slot WHERE slot_name = 'outbox'");
         database.apply(ScriptFolder.only(slot, "40_slot.sql").with("outbox.existing_rows", "delivered"));
         assertThatThrownBy(() -> database.runAs("shop", Events.INSERT)).hasMessageContaining("permission denied");
-        database.run(DocumentedSql.of("how-to/recover-a-slot.md", "Without outboxctl")
+        database.run(DocumentedSql.of("how-to/recover-and-fail-over.md#recover-a-slot", "Without outboxctl")
                 .get(0));
         database.apply(ScriptFolder.only(grants, "50_grants.sql"));
         database.runAs("shop", Events.INSERT);

@@ -23,7 +23,7 @@ public final class MarkerDefect {
 
     public static final String REMEDY =
             "Restart every worker with exactly.once.source.support=disabled and isolation.level=read_committed, and deploy"
-                    + " the connector without exactly.once.support=required; see docs/concepts/guarantees.md#switch-to-at-least-once."
+                    + " the connector without exactly.once.support=required; see docs/concepts/how-it-works.md#switch-to-at-least-once."
                     + " If the brokers run a release that fixes KAFKA-20734, set the connector's " + OPTION
                     + " to that release instead. To accept the risk, set the connector's " + ACCEPT_OPTION + "=" + CODE
                     + ".";

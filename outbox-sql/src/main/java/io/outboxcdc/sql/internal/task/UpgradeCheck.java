@@ -101,7 +101,7 @@ public final class UpgradeCheck {
                 ? Optional.of(
                         "UPGRADE_REQUIRED: the worker's plugin is 0.%d, which is older than %s. Upgrade it on every worker"
                                         .formatted(minor, OLDEST)
-                                + " (docs/how-to/install-the-plugin.md#upgrade-the-plugin)")
+                                + " (docs/how-to/install.md#upgrade-the-plugin)")
                 : Optional.empty();
     }
 }

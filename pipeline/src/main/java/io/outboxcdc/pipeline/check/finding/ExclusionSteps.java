@@ -21,7 +21,7 @@ public final class ExclusionSteps {
     public static Finding withLink(Finding finding) {
         return excludesRows(finding) && !isOfSetting(finding)
                 ? finding.withFix("If the connector has run, apply this fix as part of"
-                        + " docs/how-to/recover-a-slot.md#after-a-dropped-publication, which replays the excluded rows. "
+                        + " docs/how-to/recover-and-fail-over.md#after-a-dropped-publication, which replays the excluded rows. "
                         + finding.fix())
                 : finding;
     }

@@ -11,7 +11,7 @@ public final class ShippedConnector {
 
     public static final String FILE = "connector-configs/outbox-connector.json";
 
-    /** The lines of docs/how-to/enable-exactly-once.md. */
+    /** The lines of docs/how-to/install.md#enable-exactly-once. */
     public static final Map<String, String> EXACTLY_ONCE =
             Map.of("exactly.once.support", "required", "producer.override.transaction.timeout.ms", "15000");
 

@@ -20,6 +20,6 @@ public record Divergence(Lsn from, Lsn to, Instant at) {
                 "at " + at.truncatedTo(ChronoUnit.SECONDS) + ", connector " + connector + " went back from " + to
                         + " to " + from
                         + " after a failover or restore: Kafka may have events whose transactions the database lost",
-                "List them with outboxctl verify --connect-url URL; see docs/how-to/fail-over.md#after-a-failover.");
+                "List them with outboxctl verify --connect-url URL; see docs/how-to/recover-and-fail-over.md#after-a-failover.");
     }
 }

@@ -30,7 +30,7 @@ public final class AuditAdvice {
                         "slot " + shard.base(),
                         "the audit cannot tell whether " + Words.count(progress.notAuditable(), "absent event")
                                 + " were delivered: " + progress.doubt(),
-                        "Their rows expire as usual. See docs/how-to/audit-delivery.md.")));
+                        "Their rows expire as usual. See docs/how-to/find-and-repair-events.md#audit-delivery.")));
         return findings;
     }
 

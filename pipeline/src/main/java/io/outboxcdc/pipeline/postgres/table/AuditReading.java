@@ -128,7 +128,7 @@ public final class AuditReading {
                 Sql.texts(connection, OBSTACLE.formatted(state), AuditFacts.LEFT_TO_COMMAND, pipeline).stream()
                         .findFirst()
                         .orElse(
-                                "no audit has started; it needs a monitor with the addresses of Kafka Connect and Kafka (docs/how-to/audit-delivery.md)"),
+                                "no audit has started; it needs a monitor with the addresses of Kafka Connect and Kafka (docs/how-to/find-and-repair-events.md#audit-delivery)"),
                 events(connection, findings, "state = 'missing'"),
                 events(connection, findings, "state = 'duplicated' AND found_at > now() - interval '1 hour'"),
                 unverified(connection, findings));

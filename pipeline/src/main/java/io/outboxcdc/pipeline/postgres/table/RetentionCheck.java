@@ -78,7 +78,7 @@ record RetentionCheck(Connection connection, TableId outbox) {
     private Finding blockedBy(RegisteredSlot slot) {
         return blocked(
                 "the registered slot " + slot.name + " " + slot.problem,
-                "If a connector of this database needs that slot, follow docs/how-to/recover-a-slot.md. If it is retired, or this"
+                "If a connector of this database needs that slot, follow docs/how-to/recover-and-fail-over.md#recover-a-slot. If it is retired, or this"
                         + " database is a copy: DELETE FROM " + sql("slot") + " WHERE slot_name = "
                         + Sql.literal(slot.name) + ";");
     }
@@ -97,7 +97,7 @@ record RetentionCheck(Connection connection, TableId outbox) {
                 "table " + outbox,
                 "table " + outbox + " still has " + oldest + ", which expired over a day ago",
                 "Run outboxctl maintain for this outbox, which removes it or prints the reason."
-                        + " Then schedule maintenance; see docs/how-to/keep-the-outbox-small.md.");
+                        + " Then schedule maintenance; see docs/how-to/maintain.md#retention.");
     }
 
     private boolean isReadable(String suffix) throws SQLException {

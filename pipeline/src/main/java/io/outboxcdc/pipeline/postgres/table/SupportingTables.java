@@ -92,6 +92,6 @@ public final class SupportingTables {
                         + String.join(", ", names),
                 "Run outboxctl schema apply" + CommandHints.option("--table", outbox.toString()) + settings
                         + " to recreate them, then outboxctl verify, and set any retention of your own again."
-                        + " Exclude them from tools that drop unknown tables; see docs/reference/tables.md."));
+                        + " Exclude them from tools that drop unknown tables; see docs/how-to/maintain.md#tables."));
     }
 }

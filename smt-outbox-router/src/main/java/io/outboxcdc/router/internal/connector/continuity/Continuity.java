@@ -89,7 +89,7 @@ record Continuity(
         return Fail.gap(
                 reason,
                 "has delivered records that this Kafka cluster lacks: " + loss
-                        + " (docs/how-to/recover-from-kafka-data-loss.md)");
+                        + " (docs/how-to/recover-and-fail-over.md#recover-from-kafka-data-loss)");
     }
 
     static String text(long lsn) {

@@ -17,7 +17,7 @@ import java.util.Optional;
  */
 record InstallationCheck(Session session, StreamSettings settings, CaptureSettings capture, RegistryTables registry) {
 
-    static final String MOVE_PAGE = "docs/how-to/move-to-a-new-slot.md";
+    static final String MOVE_PAGE = "docs/how-to/maintain.md#move-to-a-new-slot";
 
     private static final String PLUGIN = "SELECT plugin FROM pg_replication_slots WHERE slot_name = ?";
 

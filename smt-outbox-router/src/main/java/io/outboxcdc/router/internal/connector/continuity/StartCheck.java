@@ -187,7 +187,7 @@ record StartCheck(
         String repair = switch (fail.code()) {
             case OFFSET_OF_ANOTHER_SERVER -> "Check database.hostname. If this is the right server, run: " + recover;
             case SHARD_CUTOVER_GAP ->
-                "Run outboxctl slot recreate --replay-since for each new slot: see docs/how-to/scale-out.md";
+                "Run outboxctl slot recreate --replay-since for each new slot: see docs/how-to/maintain.md#shards";
             default ->
                 fail.reason().equals(Optional.of(TaskReason.OTHER_KAFKA_CLUSTER))
                         ? "Check database.hostname and the worker's bootstrap.servers. If both are right, run: "

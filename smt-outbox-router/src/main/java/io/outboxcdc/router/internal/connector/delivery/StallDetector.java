@@ -94,7 +94,7 @@ final class StallDetector {
         }
         return forEvents.stream().anyMatch(pending::hasAnswered)
                 ? "Then run outboxctl slot recover to replay the events that it contained."
-                : "A new topic needs nothing else. If it was deleted with events in it, see docs/how-to/recover-a-slot.md.";
+                : "A new topic needs nothing else. If it was deleted with events in it, see docs/how-to/recover-and-fail-over.md#recover-a-slot.";
     }
 
     private static List<String> persisting(Map<String, Integer> streaks, Collection<String> topics, int checks) {

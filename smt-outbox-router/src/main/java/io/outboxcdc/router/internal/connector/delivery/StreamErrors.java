@@ -50,7 +50,7 @@ public final class StreamErrors {
 
     private static final String UNDEFINED_OBJECT = "42704";
 
-    private static final String RECOVERY = " See docs/how-to/recover-a-slot.md#an-unreadable-row.";
+    private static final String RECOVERY = " See docs/how-to/recover-and-fail-over.md#an-unreadable-row.";
     private static final int MAX_CAUSES = 20;
 
     private final LongSupplier nanoTime;

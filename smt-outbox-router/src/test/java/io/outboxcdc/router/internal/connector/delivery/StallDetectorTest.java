@@ -49,7 +49,9 @@ class StallDetectorTest {
 
         assertThat(message).startsWith("TOPIC_MISSING:");
         assertThat(message.contains("slot recover")).as(message).isEqualTo(recover);
-        assertThat(message.contains("recover-a-slot.md")).as(message).isEqualTo(mayHaveHadEvents);
+        assertThat(message.contains("recover-and-fail-over.md#recover-a-slot"))
+                .as(message)
+                .isEqualTo(mayHaveHadEvents);
     }
 
     @ParameterizedTest
