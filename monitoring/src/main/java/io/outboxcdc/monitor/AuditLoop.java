@@ -13,7 +13,7 @@ import io.outboxcdc.pipeline.connect.ConnectRestException;
 import io.outboxcdc.pipeline.connect.reader.ConnectTarget;
 import io.outboxcdc.pipeline.model.ExpectedSlot;
 import io.outboxcdc.pipeline.model.Pipeline;
-import io.outboxcdc.pipeline.model.TableId;
+import io.outboxcdc.sql.TableName;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 import org.slf4j.event.Level;
@@ -38,10 +38,10 @@ record AuditLoop(
         Configuration configuration,
         Duration interval,
         Supplier<HealthSample> healthSample,
-        Consumer<Predicate<TableId>> delayed) {
+        Consumer<Predicate<TableName>> delayed) {
 
-    static final Predicate<TableId> ALL = outbox -> true;
-    private static final Predicate<TableId> NONE = ALL.negate();
+    static final Predicate<TableName> ALL = outbox -> true;
+    private static final Predicate<TableName> NONE = ALL.negate();
 
     private static final Logger LOG = LoggerFactory.getLogger("slot-monitor.audit");
     private static final Duration MAX_EXTENDED_PAUSE = Duration.ofMinutes(1);
@@ -83,8 +83,8 @@ record AuditLoop(
     }
 
     /** Returns the outboxes whose retention must wait. Shards share their routing, so the configuration of any shard will do. */
-    private Predicate<TableId> attempt(Audit audit, AuditLog log, Duration uptime) throws InterruptedException {
-        Predicate<TableId> outboxes = ALL;
+    private Predicate<TableName> attempt(Audit audit, AuditLog log, Duration uptime) throws InterruptedException {
+        Predicate<TableName> outboxes = ALL;
         try {
             boolean connectAnswers = true;
             for (ExpectedSlot shard : shards) {

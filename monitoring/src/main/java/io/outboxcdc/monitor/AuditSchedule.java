@@ -4,8 +4,8 @@ import io.outboxcdc.health.read.DatabaseTarget;
 import io.outboxcdc.health.sample.HealthSample;
 import io.outboxcdc.monitor.config.Configuration;
 import io.outboxcdc.pipeline.model.Shard;
-import io.outboxcdc.pipeline.model.TableId;
 import io.outboxcdc.service.Daemons;
+import io.outboxcdc.sql.TableName;
 
 import java.time.Duration;
 import java.util.ArrayList;
@@ -23,7 +23,7 @@ final class AuditSchedule implements AutoCloseable {
 
     private final List<Thread> threads = new ArrayList<>();
     private final List<AuditLog> logs = new ArrayList<>();
-    private final Map<Key, Predicate<TableId>> delayed = new ConcurrentHashMap<>();
+    private final Map<Key, Predicate<TableName>> delayed = new ConcurrentHashMap<>();
 
     AuditSchedule(Configuration configuration, Supplier<HealthSample> healthSample) {
         for (DatabaseTarget database : configuration.databases()) {
@@ -56,7 +56,7 @@ final class AuditSchedule implements AutoCloseable {
      * Whether an outbox must keep all its rows, because its audit has not yet run, or has just failed. Otherwise the audit's
      * checkpoint tells retention which rows it may delete.
      */
-    boolean delaysRetention(String database, TableId outbox) {
+    boolean delaysRetention(String database, TableName outbox) {
         return delayed.entrySet().stream()
                 .anyMatch(audit -> audit.getKey().database().equals(database)
                         && audit.getValue().test(outbox));

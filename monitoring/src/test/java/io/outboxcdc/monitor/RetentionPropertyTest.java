@@ -28,12 +28,11 @@ import io.outboxcdc.pipeline.Reading;
 import io.outboxcdc.pipeline.model.ExpectedSlot;
 import io.outboxcdc.pipeline.postgres.catalog.ReplicationSlot;
 import io.outboxcdc.pipeline.postgres.catalog.ServerSettings;
-import io.outboxcdc.pipeline.postgres.slot.Lsn;
 import io.outboxcdc.pipeline.postgres.slot.SlotHarms;
+import io.outboxcdc.sql.internal.task.Lsn;
 import net.jqwik.api.ForAll;
 import net.jqwik.api.Property;
 import net.jqwik.api.Tag;
-import org.postgresql.replication.LogSequenceNumber;
 
 import java.time.Duration;
 import java.time.Instant;
@@ -182,8 +181,8 @@ class RetentionPropertyTest {
                         false,
                         random.nextBoolean(),
                         random.nextInt(4) == 0,
-                        Optional.of(LogSequenceNumber.valueOf(MAX_WAL)),
-                        maybe(random, LogSequenceNumber.valueOf(pick(random, List.of(MAX_WAL, sent))))),
+                        Optional.of(new Lsn(MAX_WAL)),
+                        maybe(random, new Lsn(pick(random, List.of(MAX_WAL, sent))))),
                 pick(random, List.of("", "reserved", "extended", "unreserved")),
                 maybeLong(random, 100 * MAX_WAL),
                 0,

@@ -59,6 +59,11 @@ public record TableName(String schema, String table) {
         return quote(schema) + "." + quote(table);
     }
 
+    /** Both parts without quotes, as Debezium matches them against its include lists. */
+    public String unquoted() {
+        return schema + "." + table;
+    }
+
     /** {@link #sql} as a string literal, for {@code regclass} arguments. Prefer a statement parameter. */
     public String literal() {
         return openLiteral(sql()) + "'";

@@ -27,7 +27,7 @@ record LetterView(
                 entry.state(),
                 letter.reason(),
                 letter.message(),
-                entry.outbox().toString(),
+                entry.outbox().unquoted(),
                 letter.record().topic(),
                 letter.position(),
                 Instant.ofEpochMilli(letter.record().timestamp()).toString());

@@ -9,9 +9,9 @@ import io.outboxcdc.operations.schema.HoldInstallation;
 import io.outboxcdc.operations.schema.SchemaUpgrade;
 import io.outboxcdc.pipeline.binding.Access;
 import io.outboxcdc.pipeline.model.Pipeline;
-import io.outboxcdc.pipeline.model.TableId;
 import io.outboxcdc.pipeline.operation.OperationException;
 import io.outboxcdc.pipeline.postgres.DatabaseAddress;
+import io.outboxcdc.sql.TableName;
 import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
@@ -56,11 +56,11 @@ final class InstallHoldsCommand extends DatabaseCommand {
         try (Connection connection = address.connect()) {
             SchemaUpgrade upgrade = new SchemaUpgrade(connection, WAIT, output::say);
             upgrade.lock();
-            TableId table = HoldInstallation.choose(connection, MappedTable.ids(outbox.selected(connection)));
+            TableName table = HoldInstallation.choose(connection, MappedTable.ids(outbox.selected(connection)));
             HoldInstallation.plan(connection, table, outbox.slot(), role, Optional.ofNullable(name))
                     .apply(upgrade);
-            output.put("table", table.toString());
-            output.say("The hold tables of " + table + " are installed.");
+            output.put("table", table.unquoted());
+            output.say("The hold tables of " + table.unquoted() + " are installed.");
         } catch (IllegalArgumentException e) {
             throw new UsageError(String.valueOf(e.getMessage()));
         } catch (SQLException e) {

@@ -8,12 +8,12 @@ import io.outboxcdc.delivery.table.MappedTable;
 import io.outboxcdc.delivery.table.OutboxTables;
 import io.outboxcdc.pipeline.Words;
 import io.outboxcdc.pipeline.binding.Access;
-import io.outboxcdc.pipeline.model.TableId;
 import io.outboxcdc.pipeline.postgres.DatabaseAddress;
 import io.outboxcdc.pipeline.postgres.MissingGrant;
 import io.outboxcdc.pipeline.postgres.SqlErrors;
 import io.outboxcdc.pipeline.postgres.table.HeldCount;
 import io.outboxcdc.pipeline.postgres.table.HoldTables;
+import io.outboxcdc.sql.TableName;
 import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
@@ -51,7 +51,7 @@ final class ListHoldsCommand extends DatabaseCommand {
         DatabaseAddress address = database.address();
         OutboxTables outbox = pipeline.read();
         try (Connection connection = address.connect()) {
-            List<TableId> tables = MappedTable.ids(outbox.selected(connection));
+            List<TableName> tables = MappedTable.ids(outbox.selected(connection));
             HoldTables holds = HoldTables.of(connection, tables, true);
             List<String> slots = pipeline.slots(outbox);
             List<HoldTables.Held> held = id == null

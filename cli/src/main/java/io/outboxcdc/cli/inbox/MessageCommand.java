@@ -4,7 +4,6 @@ import io.outboxcdc.cli.arguments.DatabaseCommand;
 import io.outboxcdc.cli.console.CommandFailure;
 import io.outboxcdc.cli.console.UsageError;
 import io.outboxcdc.operations.inbox.FailedMessages;
-import io.outboxcdc.pipeline.model.TableId;
 import io.outboxcdc.pipeline.operation.OperationException;
 import io.outboxcdc.pipeline.postgres.DatabaseAddress;
 import io.outboxcdc.pipeline.postgres.table.ParkedMessages;
@@ -50,7 +49,7 @@ abstract class MessageCommand extends DatabaseCommand {
     public Integer call() {
         DatabaseAddress address = database.address();
         try (Connection connection = address.connect()) {
-            TableId inbox = inbox(connection);
+            TableName inbox = inbox(connection);
             FailedMessages selected = new FailedMessages(connection, inbox, consumer, ids, includeRetrying);
             long others = includeRetrying
                     ? 0
@@ -80,8 +79,8 @@ abstract class MessageCommand extends DatabaseCommand {
         return total;
     }
 
-    private TableId inbox(Connection connection) throws SQLException {
-        List<TableId> inboxes = ParkedMessages.inboxes(connection);
+    private TableName inbox(Connection connection) throws SQLException {
+        List<TableName> inboxes = ParkedMessages.inboxes(connection);
         if (inboxes.isEmpty()) {
             throw new CommandFailure("This database has no inbox. Pass the consumer's database as --jdbc-url.");
         }
@@ -90,12 +89,10 @@ abstract class MessageCommand extends DatabaseCommand {
         }
         try {
             return Optional.ofNullable(table)
-                    .map(TableId::parse)
+                    .map(TableName::parse)
                     .filter(inboxes::contains)
                     .orElseThrow(() -> new UsageError("--table must be one of "
-                            + inboxes.stream()
-                                    .map(inbox -> new TableName(inbox.schema(), inbox.name()).sql())
-                                    .collect(Collectors.joining(", "))
+                            + inboxes.stream().map(TableName::sql).collect(Collectors.joining(", "))
                             + "."));
         } catch (IllegalArgumentException e) {
             throw new UsageError("--table: " + e.getMessage());

@@ -12,7 +12,6 @@ import io.outboxcdc.pipeline.binding.Access;
 import io.outboxcdc.pipeline.deadletter.KeptRows;
 import io.outboxcdc.pipeline.kafka.KafkaClients;
 import io.outboxcdc.pipeline.model.Pipeline;
-import io.outboxcdc.pipeline.model.TableId;
 import io.outboxcdc.pipeline.operation.OperationException;
 import io.outboxcdc.pipeline.postgres.DatabaseAddress;
 import io.outboxcdc.pipeline.postgres.MissingGrant;
@@ -65,7 +64,7 @@ public final class MaintainCommand extends PipelineCommand {
 
     @Override
     public Integer call() throws InterruptedException {
-        Optional<TableId> named = Optional.ofNullable(tableText).map(this::table);
+        Optional<TableName> named = Optional.ofNullable(tableText).map(this::table);
         DatabaseAddress address = database.address();
         // A pooler would keep server-side prepared statements.
         try (Connection connection = address.connect(Map.of("prepareThreshold", "0"))) {
@@ -74,7 +73,7 @@ public final class MaintainCommand extends PipelineCommand {
             try {
                 connector = named.isEmpty() || kafka.areGiven() ? pipeline.read() : Optional.empty();
             } catch (OperationException e) {
-                List<TableId> outboxes = named.isPresent()
+                List<TableName> outboxes = named.isPresent()
                         ? List.of(named.get())
                         : tables.withoutConnect(String.valueOf(e.getMessage()));
                 if (kafka.areGiven()) {
@@ -88,13 +87,13 @@ public final class MaintainCommand extends PipelineCommand {
                     connector,
                     kafka.areGiven());
         } catch (SQLException e) {
-            throw new CommandFailure(failure(named.map(TableId::toString).orElse("the outbox"), e), e);
+            throw new CommandFailure(failure(named.map(TableName::unquoted).orElse("the outbox"), e), e);
         }
     }
 
     /** Maintains each table. A table that fails does not keep the others from getting their partitions. */
     private int maintain(
-            Connection connection, List<TableId> outboxes, Optional<Pipeline> connector, boolean readsLetters)
+            Connection connection, List<TableName> outboxes, Optional<Pipeline> connector, boolean readsLetters)
             throws InterruptedException {
         Map<String, List<String>> steps = new LinkedHashMap<>();
         List<String> failures = new ArrayList<>();
@@ -102,22 +101,21 @@ public final class MaintainCommand extends PipelineCommand {
             new ChangedPublication(connection, database.address(), kafka.client(), output.err())
                     .compare(connector.get());
         }
-        Set<TableId> unaudited =
+        Set<TableName> unaudited =
                 new RetentionAudit(database.address(), kafka, this::warn).run(outboxes, connector, pipeline.isGiven());
-        for (TableId outbox : outboxes) {
-            TableName table = new TableName(outbox.schema(), outbox.name());
-            String prefix = outboxes.size() > 1 ? table + ": " : "";
+        for (TableName outbox : outboxes) {
+            String prefix = outboxes.size() > 1 ? outbox + ": " : "";
             try {
                 if (readsLetters) {
                     readLetters(connection, outbox, connector);
                 }
-                List<String> done = round(connection, table, unaudited.contains(outbox)).stream()
+                List<String> done = round(connection, outbox, unaudited.contains(outbox)).stream()
                         .map(UpkeepStep::toString)
                         .toList();
                 done.forEach(step -> output.text().println(prefix + step));
-                steps.put(table.toString(), done);
+                steps.put(outbox.toString(), done);
             } catch (SQLException e) {
-                failures.add(failure(table.toString(), e));
+                failures.add(failure(outbox.toString(), e));
             }
         }
         output.put("steps", steps);
@@ -140,7 +138,8 @@ public final class MaintainCommand extends PipelineCommand {
      * Protects the rows of dead letters from retention. A Kafka outage must not stop maintenance, because writers need new
      * partitions.
      */
-    private void readLetters(Connection connection, TableId outbox, Optional<Pipeline> connector) throws SQLException {
+    private void readLetters(Connection connection, TableName outbox, Optional<Pipeline> connector)
+            throws SQLException {
         Properties client = kafka.client();
         try {
             Optional<KeptRows> kept = KeptRows.of(connection, outbox, connector);
@@ -160,10 +159,9 @@ public final class MaintainCommand extends PipelineCommand {
         }
     }
 
-    private TableId table(String text) {
+    private TableName table(String text) {
         try {
-            TableName name = TableName.parse(text);
-            return new TableId(name.schema(), name.table());
+            return TableName.parse(text);
         } catch (IllegalArgumentException e) {
             throw new UsageError("--table: " + e.getMessage());
         }
@@ -176,8 +174,7 @@ public final class MaintainCommand extends PipelineCommand {
                     ? OutboxUpkeep.roundWithoutRetention(connection, table)
                     : OutboxUpkeep.round(connection, table);
         } catch (SQLException e) {
-            if (NOT_THERE.contains(String.valueOf(e.getSQLState()))
-                    && new CatalogReader(connection).isOfRelay(TableId.parse(table.toString()))) {
+            if (NOT_THERE.contains(String.valueOf(e.getSQLState())) && new CatalogReader(connection).isOfRelay(table)) {
                 throw new CommandFailure(
                         "the polling relay publishes the outbox in " + database.address()
                                 + ", and removes its rows by itself after retention.ms: it needs no maintenance."

@@ -5,9 +5,9 @@ import io.outboxcdc.cli.console.CommandFailure;
 import io.outboxcdc.delivery.table.OutboxTables;
 import io.outboxcdc.pipeline.model.Pipeline;
 import io.outboxcdc.pipeline.model.SlotNames;
-import io.outboxcdc.pipeline.model.TableId;
 import io.outboxcdc.pipeline.postgres.catalog.CatalogReader;
 import io.outboxcdc.pipeline.postgres.catalog.ShardReader;
+import io.outboxcdc.sql.TableName;
 
 import java.sql.Connection;
 import java.sql.SQLException;
@@ -19,18 +19,19 @@ import java.util.function.Consumer;
 /** Finds the outboxes to maintain when {@code --table} names none. */
 record MaintainedTables(Connection connection, PipelineArguments arguments, Consumer<String> warning) {
     /** The connector's tables that our scripts installed, or all its tables if the scripts installed none. */
-    List<TableId> of(Optional<Pipeline> connector) throws SQLException {
-        List<TableId> routed = OutboxTables.of(connector).routed(connection);
+    List<TableName> of(Optional<Pipeline> connector) throws SQLException {
+        List<TableName> routed = OutboxTables.of(connector).routed(connection);
         if (routed.isEmpty()) {
             return shippedOrFail("The connector routes no table of this database. Check --jdbc-url and --connector.");
         }
-        List<TableId> installed = installed(routed);
+        List<TableName> installed = installed(routed);
         if (installed.isEmpty()) {
             return routed;
         }
         routed.stream()
                 .filter(table -> !installed.contains(table))
-                .forEach(table -> warning.accept("skipping " + table + ", which has no maintenance functions."));
+                .forEach(table ->
+                        warning.accept("skipping " + table.unquoted() + ", which has no maintenance functions."));
         return installed;
     }
 
@@ -38,11 +39,11 @@ record MaintainedTables(Connection connection, PipelineArguments arguments, Cons
      * Finds the tables through the publication that {@code init} names after the connector, because writers need new partitions
      * even while Connect is down.
      */
-    List<TableId> withoutConnect(String failure) throws SQLException {
+    List<TableName> withoutConnect(String failure) throws SQLException {
         List<String> slot =
                 arguments.connectorName().flatMap(SlotNames::usualSlot).stream().toList();
         for (String publication : new ShardReader(connection).slots(slot)) {
-            List<TableId> installed = installed(new CatalogReader(connection).publishedTables(publication));
+            List<TableName> installed = installed(new CatalogReader(connection).publishedTables(publication));
             if (!installed.isEmpty()) {
                 warning.accept("taking the tables from publication " + publication + ": " + installed + ". " + failure);
                 return installed;
@@ -51,17 +52,17 @@ record MaintainedTables(Connection connection, PipelineArguments arguments, Cons
         return shippedOrFail(failure);
     }
 
-    private List<TableId> shippedOrFail(String problem) {
+    private List<TableName> shippedOrFail(String problem) {
         if (!arguments.isDefault()) {
             throw new CommandFailure(problem + " Nothing was maintained. To name the outbox, pass --table.");
         }
-        warning.accept("assuming " + OutboxTables.DEFAULT_TABLE + ". " + problem);
-        return List.of(OutboxTables.DEFAULT_TABLE);
+        warning.accept("assuming " + TableName.OUTBOX.unquoted() + ". " + problem);
+        return List.of(TableName.OUTBOX);
     }
 
-    private List<TableId> installed(List<TableId> tables) throws SQLException {
-        List<TableId> installed = new ArrayList<>();
-        for (TableId table : tables) {
+    private List<TableName> installed(List<TableName> tables) throws SQLException {
+        List<TableName> installed = new ArrayList<>();
+        for (TableName table : tables) {
             if (OutboxTables.hasMaintenance(connection, table)) {
                 installed.add(table);
             }

@@ -8,8 +8,8 @@ import io.outboxcdc.delivery.topic.EventTopics;
 import io.outboxcdc.delivery.verify.KafkaTopicLog;
 import io.outboxcdc.pipeline.kafka.KafkaClients;
 import io.outboxcdc.pipeline.model.Pipeline;
-import io.outboxcdc.pipeline.model.TableId;
 import io.outboxcdc.pipeline.postgres.DatabaseAddress;
+import io.outboxcdc.sql.TableName;
 import org.apache.kafka.common.KafkaException;
 
 import java.sql.SQLException;
@@ -31,7 +31,7 @@ record RetentionAudit(DatabaseAddress database, KafkaArguments kafka, Consumer<S
      *
      * @param isExpected whether the arguments name Kafka Connect, so that an empty {@code connector} means that it was not read
      */
-    Set<TableId> run(List<TableId> outboxes, Optional<Pipeline> connector, boolean isExpected)
+    Set<TableName> run(List<TableName> outboxes, Optional<Pipeline> connector, boolean isExpected)
             throws InterruptedException {
         if (!kafka.areGiven()) {
             return Set.of();
@@ -41,7 +41,7 @@ record RetentionAudit(DatabaseAddress database, KafkaArguments kafka, Consumer<S
             return isExpected ? Set.copyOf(outboxes) : Set.of();
         }
         Pipeline pipeline = connector.get();
-        Set<TableId> audited = outboxes.stream().filter(pipeline::isOutbox).collect(Collectors.toSet());
+        Set<TableName> audited = outboxes.stream().filter(pipeline::isOutbox).collect(Collectors.toSet());
         if (pipeline.slot().isEmpty()) {
             warning.accept(UNAUDITED + "a config provider supplies slot.name.");
             return Set.of();

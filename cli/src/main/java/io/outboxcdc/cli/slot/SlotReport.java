@@ -15,7 +15,7 @@ import io.outboxcdc.pipeline.Words;
 import io.outboxcdc.pipeline.connect.offset.StoredOffset;
 import io.outboxcdc.pipeline.postgres.DatabaseAddress;
 import io.outboxcdc.pipeline.postgres.catalog.ReplicationSlot;
-import io.outboxcdc.pipeline.postgres.slot.Lsn;
+import io.outboxcdc.sql.internal.task.Lsn;
 
 import java.io.PrintWriter;
 import java.time.Duration;
@@ -55,9 +55,9 @@ record SlotReport(PrintWriter out, String name, boolean debeziumServer) {
         if (slot.lost()) {
             return "is lost";
         }
-        return "has confirmed " + Lsn.confirmed(slot).map(Lsn::toString).orElse("nothing") + " of " + end
+        return "has confirmed " + slot.confirmed().map(Lsn::toString).orElse("nothing") + " of " + end
                 + " and holds "
-                + Words.bytes(Lsn.restart(slot).map(end::bytesSince).orElse(0L)) + " of WAL";
+                + Words.bytes(slot.restart().map(end::bytesSince).orElse(0L)) + " of WAL";
     }
 
     void cost(SlotOperation operation, SlotContext context, Loss loss) {

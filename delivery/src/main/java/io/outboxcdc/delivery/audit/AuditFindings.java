@@ -8,11 +8,11 @@ import io.outboxcdc.delivery.topic.EventTopics;
 import io.outboxcdc.delivery.topic.HeaderText;
 import io.outboxcdc.delivery.topic.RecordTable;
 import io.outboxcdc.pipeline.deadletter.DeadLetterJournal;
-import io.outboxcdc.pipeline.model.TableId;
 import io.outboxcdc.pipeline.postgres.Sql;
 import io.outboxcdc.pipeline.postgres.catalog.CatalogReader;
 import io.outboxcdc.pipeline.postgres.table.AuditFindingsTable;
 import io.outboxcdc.pipeline.postgres.table.HoldTables;
+import io.outboxcdc.sql.TableName;
 import org.apache.kafka.clients.consumer.ConsumerRecord;
 
 import java.sql.SQLException;
@@ -127,7 +127,7 @@ record AuditFindings(AuditStore store, AuditScope scope) {
 
     /** Whether a recovery or redrive may have duplicated events on purpose. Their records carry no replay header. */
     boolean wasRepairedSince(Instant time) throws SQLException {
-        for (TableId outbox : scope.ids()) {
+        for (TableName outbox : scope.ids()) {
             if (hasEntry(DeadLetterJournal.beside(outbox, "_origin"), "moved_at", time)
                     || hasEntry(Sql.related(outbox, "slot"), "registered_at", time)) {
                 return true;
@@ -148,7 +148,7 @@ record AuditFindings(AuditStore store, AuditScope scope) {
                 .orElse("");
     }
 
-    private boolean hasEntry(TableId table, String column, Instant since) throws SQLException {
+    private boolean hasEntry(TableName table, String column, Instant since) throws SQLException {
         return Sql.exists(store.connection(), table, column)
                 && (!new CatalogReader(store.connection()).isReadable(table)
                         || Sql.isTrue(

@@ -3,11 +3,11 @@ package io.outboxcdc.delivery.audit;
 import io.outboxcdc.delivery.table.MappedTable;
 import io.outboxcdc.delivery.table.OutboxTables;
 import io.outboxcdc.pipeline.model.Pipeline;
-import io.outboxcdc.pipeline.model.TableId;
 import io.outboxcdc.pipeline.postgres.Sql;
 import io.outboxcdc.pipeline.postgres.catalog.CatalogReader;
 import io.outboxcdc.pipeline.postgres.table.AuditFacts;
 import io.outboxcdc.pipeline.postgres.table.AuditReading;
+import io.outboxcdc.sql.TableName;
 
 import java.sql.Connection;
 import java.sql.SQLException;
@@ -42,27 +42,28 @@ record AuditScope(Pipeline pipeline, List<MappedTable> tables) {
                         .toList());
     }
 
-    List<TableId> ids() {
+    List<TableName> ids() {
         return MappedTable.ids(tables);
     }
 
     /** The outbox beside which the audit is stored. */
-    TableId home(Connection connection, String slot) throws SQLException {
-        Optional<TableId> found = AuditReading.home(connection, ids(), slot);
+    TableName home(Connection connection, String slot) throws SQLException {
+        Optional<TableName> found = AuditReading.home(connection, ids(), slot);
         if (found.isEmpty()) {
             throw new CannotAuditException(AuditReading.whyNoHome(connection, ids()));
         }
-        TableId home = found.get();
+        TableName home = found.get();
         for (String suffix : List.of("audit_state", "audit_mark", "audit_event")) {
-            TableId table = Sql.related(home, suffix);
+            TableName table = Sql.related(home, suffix);
             if (pipeline.excludedBy(table).isEmpty()
                     && Sql.isTrue(
                             connection,
                             "EXISTS (SELECT FROM pg_publication_tables WHERE schemaname = ? AND tablename = ? AND pubname = coalesce(?, pubname))",
                             table.schema(),
-                            table.name(),
+                            table.table(),
                             pipeline.publication().orElse(null))) {
-                throw new CannotAuditException("the connector would capture " + table + "; set its table.include.list");
+                throw new CannotAuditException(
+                        "the connector would capture " + table.unquoted() + "; set its table.include.list");
             }
         }
         return home;
@@ -91,14 +92,15 @@ record AuditScope(Pipeline pipeline, List<MappedTable> tables) {
 
     /** Why the retention of an outbox does not wait for the audit. */
     Optional<String> retentionProblem(AuditStore store) throws SQLException {
-        for (TableId outbox : ids()) {
+        for (TableName outbox : ids()) {
             List<String> fix = Sql.texts(
                     store.connection(),
                     MISSING_GRANT,
                     store.table("state"),
                     Sql.related(outbox, "upkeep").sql());
             if (!fix.isEmpty()) {
-                return Optional.of("the retention of " + outbox + " cannot read the audit's tables; run " + fix.get(0));
+                return Optional.of(
+                        "the retention of " + outbox.unquoted() + " cannot read the audit's tables; run " + fix.get(0));
             }
         }
         return Optional.empty();
@@ -106,7 +108,7 @@ record AuditScope(Pipeline pipeline, List<MappedTable> tables) {
 
     long bytes(Connection connection) throws SQLException {
         long bytes = 0;
-        for (TableId table : ids()) {
+        for (TableName table : ids()) {
             bytes += Sql.number(connection, BYTES, table.sql(), table.sql());
         }
         return bytes;

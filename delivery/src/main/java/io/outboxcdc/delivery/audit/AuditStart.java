@@ -10,9 +10,9 @@ import io.outboxcdc.delivery.topic.TopicLog;
 import io.outboxcdc.pipeline.kafka.TopicScanner.Range;
 import io.outboxcdc.pipeline.model.ColumnRole;
 import io.outboxcdc.pipeline.model.Destination;
-import io.outboxcdc.pipeline.model.TableId;
 import io.outboxcdc.pipeline.operation.OperationException;
 import io.outboxcdc.pipeline.postgres.Sql;
+import io.outboxcdc.sql.TableName;
 
 import java.io.File;
 import java.sql.Connection;
@@ -70,7 +70,7 @@ record AuditStart(AuditStore store, AuditScope scope, TopicLog log) {
         Set<String> destinations = new HashSet<>(topics.deadLetters());
         for (MappedTable table : scope.tables()) {
             String columns = table.comparedColumns().stream()
-                    .map(column -> TableId.quote(column) + " IS NULL")
+                    .map(column -> TableName.quote(column) + " IS NULL")
                     .collect(Collectors.joining(", "));
             String query = SOME_TYPES.formatted(table.text(ColumnRole.AGGREGATE_TYPE), columns, table.name());
             for (String type : Sql.texts(store.connection(), query)) {
@@ -94,7 +94,7 @@ record AuditStart(AuditStore store, AuditScope scope, TopicLog log) {
         if (store.hasBegun() || scope.bytes(connection) > space / 2) {
             return Optional.empty();
         }
-        for (TableId outbox : scope.ids()) {
+        for (TableName outbox : scope.ids()) {
             if (!OutboxTables.hasMaintenance(connection, outbox)) {
                 return Optional.empty();
             }

@@ -5,7 +5,6 @@ import io.outboxcdc.delivery.table.OutboxTables;
 import io.outboxcdc.pipeline.Words;
 import io.outboxcdc.pipeline.model.Pipeline;
 import io.outboxcdc.pipeline.model.Shard;
-import io.outboxcdc.pipeline.model.TableId;
 import io.outboxcdc.pipeline.operation.OperationException;
 import io.outboxcdc.pipeline.operation.ProgressLog;
 import io.outboxcdc.pipeline.postgres.DatabaseAddress;
@@ -13,6 +12,7 @@ import io.outboxcdc.pipeline.postgres.Sql;
 import io.outboxcdc.pipeline.postgres.slot.ComparisonMark;
 import io.outboxcdc.pipeline.postgres.slot.ComparisonResult;
 import io.outboxcdc.pipeline.postgres.slot.PublicationChange;
+import io.outboxcdc.sql.TableName;
 
 import java.io.PrintWriter;
 import java.sql.Connection;
@@ -39,7 +39,7 @@ public record ChangedPublication(Connection connection, DatabaseAddress database
 
     private void compare(Pipeline pipeline, String slot) throws SQLException, InterruptedException {
         OutboxTables outboxes = OutboxTables.of(Optional.of(pipeline));
-        List<TableId> tables = outboxes.routed(connection);
+        List<TableName> tables = outboxes.routed(connection);
         Optional<Long> since = new ComparisonMark(connection, slot).read(tables).before();
         long changed = PublicationChange.read(connection, pipeline.publication().orElse(""), tables)
                 .last();

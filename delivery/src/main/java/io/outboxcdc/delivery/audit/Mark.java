@@ -1,11 +1,11 @@
 package io.outboxcdc.delivery.audit;
 
 import io.outboxcdc.delivery.table.UnfinishedList;
-import io.outboxcdc.pipeline.model.TableId;
 import io.outboxcdc.pipeline.postgres.AdvisoryLock;
 import io.outboxcdc.pipeline.postgres.Sql;
 import io.outboxcdc.pipeline.postgres.catalog.ShardReader;
 import io.outboxcdc.pipeline.postgres.table.AuditFacts;
+import io.outboxcdc.sql.TableName;
 import io.outboxcdc.sql.internal.task.WalEnd;
 
 import java.sql.Connection;
@@ -78,7 +78,7 @@ record Mark(long xid, Instant time, String server, Optional<String> closedAt) {
     }
 
     /** What the audit must wait for before it compares the rows up to this mark; empty if they are all confirmed. */
-    Optional<String> obstacle(Connection connection, String pipeline, List<TableId> outboxes) throws SQLException {
+    Optional<String> obstacle(Connection connection, String pipeline, List<TableName> outboxes) throws SQLException {
         if (closedAt.isEmpty()) {
             return Optional.of(AuditFacts.WAITING + "an open write transaction"
                     + String.join("", Sql.texts(connection, OLDEST_WRITER)));
@@ -93,7 +93,7 @@ record Mark(long xid, Instant time, String server, Optional<String> closedAt) {
     }
 
     /** A new slot starts after the events that its recovery has yet to deliver. Those of an abandoned recovery are missing. */
-    private static boolean isBeingRecovered(Connection connection, String slot, List<TableId> outboxes)
+    private static boolean isBeingRecovered(Connection connection, String slot, List<TableName> outboxes)
             throws SQLException {
         // The lock is read first, because a recovery completes its list before it releases the lock.
         boolean running = AdvisoryLock.slotRecovery(slot).isHeld(connection);

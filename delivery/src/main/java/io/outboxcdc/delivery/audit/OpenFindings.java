@@ -4,11 +4,11 @@ import com.fasterxml.jackson.databind.PropertyNamingStrategies.SnakeCaseStrategy
 import com.fasterxml.jackson.databind.annotation.JsonNaming;
 import io.outboxcdc.delivery.table.OutboxTables;
 import io.outboxcdc.pipeline.model.Shard;
-import io.outboxcdc.pipeline.model.TableId;
 import io.outboxcdc.pipeline.operation.OperationException;
 import io.outboxcdc.pipeline.postgres.Sql;
 import io.outboxcdc.pipeline.postgres.table.AuditFindingsTable;
 import io.outboxcdc.pipeline.postgres.table.AuditReading;
+import io.outboxcdc.sql.TableName;
 
 import java.sql.Connection;
 import java.sql.SQLException;
@@ -43,13 +43,13 @@ public final class OpenFindings {
      */
     public OpenFindings(Connection connection, OutboxTables outbox, String slot, List<String> states, List<String> ids)
             throws SQLException {
-        List<TableId> routed = outbox.routed(connection);
-        Optional<TableId> found = AuditReading.home(connection, routed, slot);
+        List<TableName> routed = outbox.routed(connection);
+        Optional<TableName> found = AuditReading.home(connection, routed, slot);
         if (found.isEmpty()) {
             throw new OperationException("Cannot read the audit: " + AuditReading.whyNoHome(connection, routed)
                     + ". Check --jdbc-url and --connector.");
         }
-        TableId home = found.get();
+        TableName home = found.get();
         Optional<String> hidden = AuditReading.hiddenRows(connection, home, AuditReading.TABLES);
         if (hidden.isPresent()) {
             throw new OperationException("Cannot read the audit: " + hidden.get());

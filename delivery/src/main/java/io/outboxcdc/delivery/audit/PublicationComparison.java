@@ -12,13 +12,13 @@ import io.outboxcdc.delivery.verify.VerifyOptions;
 import io.outboxcdc.delivery.verify.VerifyResult;
 import io.outboxcdc.pipeline.Poll;
 import io.outboxcdc.pipeline.model.Pipeline;
-import io.outboxcdc.pipeline.model.TableId;
 import io.outboxcdc.pipeline.operation.ProgressLog;
 import io.outboxcdc.pipeline.postgres.DatabaseAddress;
 import io.outboxcdc.pipeline.postgres.Sql;
 import io.outboxcdc.pipeline.postgres.slot.ComparisonMark;
 import io.outboxcdc.pipeline.postgres.slot.ComparisonResult;
 import io.outboxcdc.pipeline.postgres.slot.PublicationChange;
+import io.outboxcdc.sql.TableName;
 
 import java.nio.file.Path;
 import java.sql.Connection;
@@ -65,7 +65,7 @@ public record PublicationComparison(
     /** Records a complete comparison, which lets retention resume and saves other programs the work. */
     public void record(ComparisonResult.Complete result) throws SQLException {
         try (Connection connection = database.connect(Map.of("socketTimeout", "30", "prepareThreshold", "0"))) {
-            for (TableId outbox : OutboxTables.of(Optional.of(pipeline)).routed(connection)) {
+            for (TableName outbox : OutboxTables.of(Optional.of(pipeline)).routed(connection)) {
                 new ComparisonMark(connection, slot).writeCompared(outbox, result.before());
             }
         }
@@ -120,12 +120,12 @@ public record PublicationComparison(
     }
 
     /** Some writers delete each row at once. Our own retention deletes none that awaits this comparison. */
-    private static ComparisonResult withoutRows(Connection connection, List<TableId> tables, Mark end)
+    private static ComparisonResult withoutRows(Connection connection, List<TableName> tables, Mark end)
             throws SQLException {
-        for (TableId table : tables) {
+        for (TableName table : tables) {
             if (!OutboxTables.hasMaintenance(connection, table)
                     && Sql.isTrue(connection, IS_EMPTIED.formatted(table.sql()), table.sql())) {
-                return new ComparisonResult.Undecided("the rows of " + table + " were deleted");
+                return new ComparisonResult.Undecided("the rows of " + table.unquoted() + " were deleted");
             }
         }
         return new ComparisonResult.Complete(end.xid());

@@ -2,11 +2,11 @@ package io.outboxcdc.delivery.audit;
 
 import io.outboxcdc.pipeline.model.Pipeline;
 import io.outboxcdc.pipeline.model.Shard;
-import io.outboxcdc.pipeline.model.TableId;
 import io.outboxcdc.pipeline.postgres.DatabaseAddress;
 import io.outboxcdc.pipeline.postgres.Sql;
 import io.outboxcdc.pipeline.postgres.catalog.CatalogReader;
 import io.outboxcdc.pipeline.postgres.catalog.CatalogTable;
+import io.outboxcdc.sql.TableName;
 import io.outboxcdc.sql.internal.task.RoutingDigest;
 
 import java.sql.Connection;
@@ -42,7 +42,7 @@ public final class RoutingChange {
                     connection,
                     "SET TRANSACTION READ WRITE; SET LOCAL synchronous_commit = local; SET LOCAL lock_timeout = '5s'");
             for (CatalogTable table : tables) {
-                TableId state = Sql.related(table.id(), "audit_state");
+                TableName state = Sql.related(table.id(), "audit_state");
                 if (Sql.exists(connection, state, "routed_xid")) {
                     Sql.execute(
                             connection, "UPDATE " + state.sql() + " SET routed_xid = NULL WHERE pipeline = ?", name);

@@ -5,9 +5,9 @@ import io.outboxcdc.delivery.rule.Fact;
 import io.outboxcdc.delivery.rule.Outcome;
 import io.outboxcdc.delivery.table.MappedTable;
 import io.outboxcdc.delivery.verify.Absences;
-import io.outboxcdc.pipeline.model.TableId;
 import io.outboxcdc.pipeline.postgres.Sql;
 import io.outboxcdc.pipeline.postgres.catalog.CatalogTable;
+import io.outboxcdc.sql.TableName;
 
 import java.time.Duration;
 import java.time.Instant;
@@ -97,7 +97,7 @@ record Window(List<Checkpoint> history, Mark end, boolean sweep) {
                     + Backdating.skipped(xid, table.time().orElseThrow(), unswept);
         } else if (time.isPresent()) {
             // The bound has the column's own type, so that its index and partition pruning apply.
-            selected += " AND " + TableId.quote(time.get().name()) + " >= ("
+            selected += " AND " + TableName.quote(time.get().name()) + " >= ("
                     + Sql.timestamp(previous().time().minus(Backdating.SLACK))
                     + (MappedTable.hasTimeZone(time.get()) ? ")" : " AT TIME ZONE 'UTC')");
         }

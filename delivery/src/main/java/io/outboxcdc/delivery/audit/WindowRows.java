@@ -8,9 +8,9 @@ import io.outboxcdc.delivery.table.MappedTable;
 import io.outboxcdc.delivery.table.ReplayCount;
 import io.outboxcdc.delivery.table.Transactions;
 import io.outboxcdc.delivery.verify.WindowComparison.Rows;
-import io.outboxcdc.pipeline.model.TableId;
 import io.outboxcdc.pipeline.postgres.Sql;
 import io.outboxcdc.pipeline.postgres.catalog.CatalogReader;
+import io.outboxcdc.sql.TableName;
 
 import java.sql.Connection;
 import java.sql.SQLException;
@@ -94,7 +94,7 @@ record WindowRows(AuditStore store, AuditScope scope, Window window, LogLoss los
 
     /** The detached partitions that this role can read. They matter because a hold can outlast the retention period. */
     private List<String> detachedPartitions(MappedTable outbox) throws SQLException {
-        TableId partitions = Sql.related(outbox.id(), "partition");
+        TableName partitions = Sql.related(outbox.id(), "partition");
         if (!Sql.exists(store.connection(), partitions, "sealed_lsn")
                 || !new CatalogReader(store.connection()).isReadable(partitions)) {
             return List.of();

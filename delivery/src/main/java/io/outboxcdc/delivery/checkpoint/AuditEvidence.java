@@ -9,9 +9,9 @@ import io.outboxcdc.delivery.topic.TopicLog;
 import io.outboxcdc.pipeline.model.ColumnRole;
 import io.outboxcdc.pipeline.model.Pipeline;
 import io.outboxcdc.pipeline.model.Shard;
-import io.outboxcdc.pipeline.model.TableId;
 import io.outboxcdc.pipeline.postgres.table.AuditFindingsTable;
 import io.outboxcdc.pipeline.postgres.table.AuditReading;
+import io.outboxcdc.sql.TableName;
 import org.apache.kafka.common.errors.AuthorizationException;
 
 import java.sql.Connection;
@@ -74,7 +74,7 @@ public record AuditEvidence(Map<Fact, Function<Row, String>> conditions, Search 
         List<String> pipelines =
                 slots.stream().map(slot -> Shard.of(slot).base()).distinct().toList();
         // An audit covers one pipeline, and identifies rows by their xmin. Its tables are beside one outbox, its home.
-        Optional<TableId> home = pipelines.size() == 1 && MappedTable.showTransactions(connection, tables)
+        Optional<TableName> home = pipelines.size() == 1 && MappedTable.showTransactions(connection, tables)
                 ? AuditReading.home(connection, MappedTable.ids(tables), pipelines.get(0))
                 : Optional.empty();
         if (home.isEmpty()) {

@@ -4,10 +4,10 @@ import io.outboxcdc.delivery.table.MappedTable;
 import io.outboxcdc.delivery.table.Transactions;
 import io.outboxcdc.pipeline.deadletter.DeadLetterJournal;
 import io.outboxcdc.pipeline.model.Shard;
-import io.outboxcdc.pipeline.model.TableId;
 import io.outboxcdc.pipeline.postgres.Sql;
 import io.outboxcdc.pipeline.postgres.catalog.CatalogReader;
 import io.outboxcdc.pipeline.postgres.table.AuditReading;
+import io.outboxcdc.sql.TableName;
 
 import java.sql.Connection;
 import java.sql.ResultSet;
@@ -50,7 +50,7 @@ final class CheckpointQuery {
     /** Reads the checkpoints, oldest first. Each transaction of {@code repairs} counts as unproven. */
     static List<StoredCheckpoint> read(
             Connection connection, List<MappedTable> tables, String slot, List<String> repairs) throws SQLException {
-        Optional<TableId> home = AuditReading.home(connection, MappedTable.ids(tables), slot);
+        Optional<TableName> home = AuditReading.home(connection, MappedTable.ids(tables), slot);
         if (home.isEmpty()) {
             return List.of();
         }
@@ -94,7 +94,7 @@ final class CheckpointQuery {
             if (journal.exists()) {
                 query.add("SELECT xmin FROM " + journal.table().sql() + " WHERE state = 'redriven'");
             }
-            TableId origins = DeadLetterJournal.beside(table.id(), "_origin");
+            TableName origins = DeadLetterJournal.beside(table.id(), "_origin");
             if (Sql.exists(connection, origins, "first_xact") && new CatalogReader(connection).isReadable(origins)) {
                 query.add("SELECT xmin FROM " + origins.sql());
             }

@@ -74,8 +74,9 @@ public record Checkpoints(List<StoredCheckpoint> all) {
 
     /** A digest of what decides whether, where and how often a row is published. The audit notices a change of routing by it. */
     public static UUID routing(Pipeline pipeline, List<MappedTable> tables) {
-        return UUID.nameUUIDFromBytes((RoutingDigest.of(pipeline.settings().raw()) + " " + MappedTable.ids(tables))
-                .getBytes(StandardCharsets.UTF_8));
+        List<String> names = tables.stream().map(table -> table.id().unquoted()).toList();
+        return UUID.nameUUIDFromBytes(
+                (RoutingDigest.of(pipeline.settings().raw()) + " " + names).getBytes(StandardCharsets.UTF_8));
     }
 
     public boolean isEmpty() {

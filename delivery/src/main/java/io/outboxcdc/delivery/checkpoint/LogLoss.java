@@ -9,10 +9,10 @@ import io.outboxcdc.delivery.topic.TopicLog;
 import io.outboxcdc.pipeline.kafka.TopicScanner.Range;
 import io.outboxcdc.pipeline.model.Destination;
 import io.outboxcdc.pipeline.model.Pipeline;
-import io.outboxcdc.pipeline.model.TableId;
 import io.outboxcdc.pipeline.operation.OperationException;
 import io.outboxcdc.pipeline.postgres.Sql;
 import io.outboxcdc.pipeline.postgres.table.AuditFindingsTable;
+import io.outboxcdc.sql.TableName;
 
 import java.sql.Connection;
 import java.sql.SQLException;
@@ -38,7 +38,7 @@ public record LogLoss(LogPositions lost, long since, long until, LogPositions st
     public static final LogLoss NONE = new LogLoss(LogPositions.NONE, 0, 0, LogPositions.NONE, LogPositions.NONE);
 
     /** Compares Kafka with the checkpoints of the audit that is stored beside {@code home}. */
-    public static LogLoss find(Connection connection, TableId home, String pipeline, TopicLog log, EventTopics topics)
+    public static LogLoss find(Connection connection, TableName home, String pipeline, TopicLog log, EventTopics topics)
             throws SQLException, InterruptedException {
         // An incomplete checkpoint may precede the records of backdated rows without having read them.
         List<Long> newestFirst = Sql.list(
@@ -72,8 +72,8 @@ public record LogLoss(LogPositions lost, long since, long until, LogPositions st
     }
 
     /** Reads the column {@code starts} or {@code ends} of a checkpoint. */
-    public static LogPositions positions(Connection connection, TableId home, String pipeline, String column, long xid)
-            throws SQLException {
+    public static LogPositions positions(
+            Connection connection, TableName home, String pipeline, String column, long xid) throws SQLException {
         return Sql.first(
                         connection,
                         "SELECT " + column + " FROM "

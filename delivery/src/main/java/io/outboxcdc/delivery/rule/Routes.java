@@ -5,9 +5,9 @@ import io.outboxcdc.delivery.table.OutboxTables;
 import io.outboxcdc.delivery.topic.EventTopics;
 import io.outboxcdc.pipeline.model.Destination;
 import io.outboxcdc.pipeline.model.Router;
-import io.outboxcdc.pipeline.model.TableId;
 import io.outboxcdc.pipeline.model.TransformChain;
 import io.outboxcdc.pipeline.postgres.Sql;
+import io.outboxcdc.sql.TableName;
 
 import java.sql.Connection;
 import java.sql.SQLException;
@@ -40,7 +40,7 @@ public final class Routes {
     private final EventTopics searched;
     private final Set<String> existing;
     private final Predicate<String> hidden;
-    private final Map<TableId, Map<String, Route>> known = new HashMap<>();
+    private final Map<TableName, Map<String, Route>> known = new HashMap<>();
     private final Map<String, Boolean> asked = new HashMap<>();
 
     /** {@code hidden} tells whether ACLs hide a topic that is not among the {@code existing} ones. */

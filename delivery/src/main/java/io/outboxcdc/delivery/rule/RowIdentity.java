@@ -8,9 +8,9 @@ import io.outboxcdc.delivery.topic.HeaderText;
 import io.outboxcdc.pipeline.model.ColumnRole;
 import io.outboxcdc.pipeline.model.ConnectorSettings;
 import io.outboxcdc.pipeline.model.Pipeline;
-import io.outboxcdc.pipeline.model.TableId;
 import io.outboxcdc.pipeline.postgres.Sql;
 import io.outboxcdc.pipeline.postgres.catalog.CatalogTable;
+import io.outboxcdc.sql.TableName;
 import org.apache.kafka.clients.consumer.ConsumerRecord;
 import org.jspecify.annotations.Nullable;
 
@@ -106,7 +106,7 @@ record RowIdentity(Pipeline pipeline, MappedTable table) {
             if (!isReadable(connection, header.getValue())) {
                 return "NULL";
             }
-            object.add(Sql.literal(header.getKey())).add(TableId.quote(header.getValue()) + "::text");
+            object.add(Sql.literal(header.getKey())).add(TableName.quote(header.getValue()) + "::text");
         }
         return object.toString();
     }

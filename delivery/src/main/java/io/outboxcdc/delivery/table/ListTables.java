@@ -1,25 +1,25 @@
 package io.outboxcdc.delivery.table;
 
 import io.outboxcdc.pipeline.deadletter.DeadLetterJournal;
-import io.outboxcdc.pipeline.model.TableId;
 import io.outboxcdc.pipeline.postgres.Sql;
 import io.outboxcdc.pipeline.postgres.catalog.CatalogReader;
+import io.outboxcdc.sql.TableName;
 
 import java.sql.Connection;
 import java.sql.SQLException;
 
 /** The objects of {@code sql/runtime/recovery_list.sql}, which documents their columns. They stand beside a pipeline's first outbox. */
-public record ListTables(TableId outbox) {
+public record ListTables(TableName outbox) {
     private static final String PAGES = "_page";
 
     private static final String OWNER = "SELECT relowner::regrole::text FROM pg_class WHERE oid = ?::regclass";
 
     /** The table with one row per list. */
-    public TableId lists() {
+    public TableName lists() {
         return name("");
     }
 
-    public TableId pages() {
+    public TableName pages() {
         return name(PAGES);
     }
 
@@ -35,8 +35,8 @@ public record ListTables(TableId outbox) {
     }
 
     /** All suffixes have the same length, so they fit the same stem. */
-    public TableId name(String suffix) {
-        String pages = DeadLetterJournal.beside(outbox, "_recovery" + PAGES).name();
-        return new TableId(outbox.schema(), pages.substring(0, pages.length() - PAGES.length()) + suffix);
+    public TableName name(String suffix) {
+        String pages = DeadLetterJournal.beside(outbox, "_recovery" + PAGES).table();
+        return new TableName(outbox.schema(), pages.substring(0, pages.length() - PAGES.length()) + suffix);
     }
 }

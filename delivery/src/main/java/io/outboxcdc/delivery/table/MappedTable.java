@@ -3,10 +3,10 @@ package io.outboxcdc.delivery.table;
 import io.outboxcdc.delivery.topic.EventId;
 import io.outboxcdc.pipeline.model.ColumnRole;
 import io.outboxcdc.pipeline.model.Router;
-import io.outboxcdc.pipeline.model.TableId;
 import io.outboxcdc.pipeline.operation.OperationException;
 import io.outboxcdc.pipeline.postgres.Sql;
 import io.outboxcdc.pipeline.postgres.catalog.CatalogTable.Column;
+import io.outboxcdc.sql.TableName;
 
 import java.math.BigInteger;
 import java.sql.Connection;
@@ -29,7 +29,7 @@ import java.util.stream.Stream;
  * @param rowFilter what the publication deliberately selects of the table
  */
 public record MappedTable(
-        TableId id, String name, Router router, Map<String, Column> columns, Optional<RowFilter> rowFilter) {
+        TableName id, String name, Router router, Map<String, Column> columns, Optional<RowFilter> rowFilter) {
     private static final String TIMESTAMPTZ = "timestamp with time zone";
     private static final Set<String> INTEGERS = Set.of("smallint", "integer", "bigint");
 
@@ -38,7 +38,7 @@ public record MappedTable(
     /** What common frameworks call a row's creation time. */
     private static final Pattern CREATION_TIME = Pattern.compile("(?i)(created|inserted)_?(at|on|date|time)?(_?utc)?");
 
-    public MappedTable(TableId id, String name, Router router, Map<String, Column> columns) {
+    public MappedTable(TableName id, String name, Router router, Map<String, Column> columns) {
         this(id, name, router, columns, Optional.empty());
     }
 
@@ -55,7 +55,7 @@ public record MappedTable(
         return column.type().equals(TIMESTAMPTZ);
     }
 
-    public static List<TableId> ids(List<MappedTable> tables) {
+    public static List<TableName> ids(List<MappedTable> tables) {
         return tables.stream().map(MappedTable::id).toList();
     }
 
@@ -85,7 +85,7 @@ public record MappedTable(
     }
 
     public String sql(ColumnRole role) {
-        return TableId.quote(column(role).name());
+        return TableName.quote(column(role).name());
     }
 
     public Optional<Column> find(ColumnRole role) {
@@ -150,9 +150,9 @@ public record MappedTable(
     public String idText() {
         Column column = column(ColumnRole.ID);
         return switch (column.type()) {
-            case "bytea" -> "translate(encode(%s, 'base64'), chr(10), '')".formatted(TableId.quote(column.name()));
+            case "bytea" -> "translate(encode(%s, 'base64'), chr(10), '')".formatted(TableName.quote(column.name()));
             // A cast would remove the padding, which the connector keeps.
-            case "character" -> "concat(%s)".formatted(TableId.quote(column.name()));
+            case "character" -> "concat(%s)".formatted(TableName.quote(column.name()));
             default -> text(ColumnRole.ID);
         };
     }
@@ -227,7 +227,7 @@ public record MappedTable(
     public Optional<String> time() {
         return timeColumn()
                 .map(column -> hasTimeZone(column)
-                        ? TableId.quote(column.name())
-                        : "(" + TableId.quote(column.name()) + " AT TIME ZONE 'UTC')");
+                        ? TableName.quote(column.name())
+                        : "(" + TableName.quote(column.name()) + " AT TIME ZONE 'UTC')");
     }
 }

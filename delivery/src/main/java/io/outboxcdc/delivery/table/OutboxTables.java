@@ -3,11 +3,11 @@ package io.outboxcdc.delivery.table;
 import io.outboxcdc.delivery.topic.EventTopics;
 import io.outboxcdc.pipeline.model.Pipeline;
 import io.outboxcdc.pipeline.model.Router;
-import io.outboxcdc.pipeline.model.TableId;
 import io.outboxcdc.pipeline.operation.OperationException;
 import io.outboxcdc.pipeline.postgres.Sql;
 import io.outboxcdc.pipeline.postgres.catalog.CatalogReader;
 import io.outboxcdc.pipeline.postgres.catalog.CatalogTable;
+import io.outboxcdc.sql.TableName;
 import io.outboxcdc.sql.internal.task.Jdbc.RowMapper;
 
 import java.sql.Connection;
@@ -28,7 +28,6 @@ import java.util.function.Function;
  * @param named the values of {@code --table}; empty for all tables of the pipeline
  */
 public record OutboxTables(Optional<Pipeline> connector, List<String> named) {
-    public static final TableId DEFAULT_TABLE = new TableId("public", "outbox");
 
     private static final Pipeline SHIPPED = Pipeline.of(Map.of(
             "slot.name",
@@ -52,7 +51,7 @@ public record OutboxTables(Optional<Pipeline> connector, List<String> named) {
     }
 
     /** Whether our scripts have installed retention for the table. */
-    public static boolean hasMaintenance(Connection connection, TableId table) throws SQLException {
+    public static boolean hasMaintenance(Connection connection, TableName table) throws SQLException {
         return Sql.exists(connection, Sql.related(table, "upkeep"), "retention");
     }
 
@@ -68,9 +67,9 @@ public record OutboxTables(Optional<Pipeline> connector, List<String> named) {
     }
 
     /** The names of the pipeline's tables; may be empty. */
-    public List<TableId> routed(Connection connection) throws SQLException {
+    public List<TableName> routed(Connection connection) throws SQLException {
         return connector.isEmpty()
-                ? List.of(DEFAULT_TABLE)
+                ? List.of(TableName.OUTBOX)
                 : new CatalogReader(connection)
                         .outboxTables(connector.get()).stream()
                                 .map(CatalogTable::id)
@@ -80,8 +79,9 @@ public record OutboxTables(Optional<Pipeline> connector, List<String> named) {
     /** The named tables, or else all of the pipeline; never empty. */
     public List<MappedTable> selected(Connection connection) throws SQLException {
         Set<MappedTable> tables = new LinkedHashSet<>();
-        for (String name :
-                named.isEmpty() ? routed(connection).stream().map(TableId::sql).toList() : named) {
+        for (String name : named.isEmpty()
+                ? routed(connection).stream().map(TableName::sql).toList()
+                : named) {
             tables.add(read(connection, name));
         }
         if (tables.isEmpty()) {
@@ -104,7 +104,7 @@ public record OutboxTables(Optional<Pipeline> connector, List<String> named) {
     public List<MappedTable> sharingIds(Connection connection) throws SQLException {
         Set<MappedTable> tables = new LinkedHashSet<>(selectedIfAny(connection));
         if (connector.isPresent() && !named.isEmpty() && !tables.stream().allMatch(MappedTable::hasUuids)) {
-            for (TableId table : routed(connection)) {
+            for (TableName table : routed(connection)) {
                 tables.add(read(connection, table.sql()));
             }
         }
@@ -151,7 +151,7 @@ public record OutboxTables(Optional<Pipeline> connector, List<String> named) {
     private MappedTable read(Connection connection, String name) throws SQLException {
         CatalogReader catalog = new CatalogReader(connection);
         RowMapper<MappedTable> table = row -> {
-            TableId id = new TableId(row.getString(2), row.getString(3));
+            TableName id = new TableName(row.getString(2), row.getString(3));
             Map<String, CatalogTable.Column> columns = new LinkedHashMap<>();
             catalog.columns(row.getLong(1)).forEach(column -> columns.put(column.name(), column));
             Router router =

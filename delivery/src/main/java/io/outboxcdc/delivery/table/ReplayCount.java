@@ -3,9 +3,9 @@ package io.outboxcdc.delivery.table;
 import io.outboxcdc.delivery.topic.HeaderText;
 import io.outboxcdc.pipeline.deadletter.DeadLetterJournal;
 import io.outboxcdc.pipeline.model.ColumnRole;
-import io.outboxcdc.pipeline.model.TableId;
 import io.outboxcdc.pipeline.postgres.Sql;
 import io.outboxcdc.pipeline.postgres.catalog.CatalogReader;
+import io.outboxcdc.sql.TableName;
 import org.apache.kafka.clients.consumer.ConsumerRecord;
 
 import java.sql.Connection;
@@ -50,7 +50,7 @@ public final class ReplayCount {
      * @param transactions the condition on {@code xmin} for the repairs that matter
      */
     public static String ofRepaired(Connection connection, MappedTable table, String transactions) throws SQLException {
-        TableId origins = DeadLetterJournal.beside(table.id(), "_origin");
+        TableName origins = DeadLetterJournal.beside(table.id(), "_origin");
         if (!fits(table)
                 || !Sql.exists(connection, origins, "first_xact")
                 || !new CatalogReader(connection).isReadable(origins)) {

@@ -1,7 +1,7 @@
 package io.outboxcdc.delivery.table;
 
-import io.outboxcdc.pipeline.model.TableId;
 import io.outboxcdc.pipeline.postgres.Sql;
+import io.outboxcdc.sql.TableName;
 import io.outboxcdc.sql.internal.task.ListPosition;
 
 import java.sql.Connection;
@@ -24,9 +24,9 @@ public record UnfinishedList(ListTables tables, String id, boolean complete, boo
             SELECT coalesce(uuid::text, id) AS id FROM %s, unnest(uuids, ids) WITH ORDINALITY AS listed (uuid, id, n)
             WHERE list_id = %s AND preceding + n > %s""";
 
-    public static Optional<UnfinishedList> find(Connection connection, List<TableId> outboxes, String slot)
+    public static Optional<UnfinishedList> find(Connection connection, List<TableName> outboxes, String slot)
             throws SQLException {
-        for (TableId outbox : outboxes) {
+        for (TableName outbox : outboxes) {
             ListTables tables = new ListTables(outbox);
             if (tables.exist(connection)) {
                 Optional<UnfinishedList> found = Sql.first(
@@ -44,7 +44,7 @@ public record UnfinishedList(ListTables tables, String id, boolean complete, boo
     }
 
     /** Deletes the slot's list, because another recovery has taken over its events. */
-    public static void discard(Connection connection, List<TableId> outboxes, String slot) throws SQLException {
+    public static void discard(Connection connection, List<TableName> outboxes, String slot) throws SQLException {
         Optional<UnfinishedList> found = find(connection, outboxes, slot);
         if (found.isPresent()) {
             Sql.execute(connection, "DELETE FROM " + found.get().tables.lists().sql() + " WHERE slot_name = ?", slot);

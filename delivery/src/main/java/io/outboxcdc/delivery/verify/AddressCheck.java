@@ -7,9 +7,9 @@ import io.outboxcdc.pipeline.binding.PipelineIdentity;
 import io.outboxcdc.pipeline.connect.WorkerAnswer;
 import io.outboxcdc.pipeline.connect.reader.ConnectTarget;
 import io.outboxcdc.pipeline.model.Pipeline;
-import io.outboxcdc.pipeline.model.TableId;
 import io.outboxcdc.pipeline.operation.OperationException;
 import io.outboxcdc.pipeline.postgres.DatabaseAddress;
+import io.outboxcdc.sql.TableName;
 import io.outboxcdc.sql.internal.task.ServerIdentity;
 
 import java.sql.Connection;
@@ -23,7 +23,7 @@ public record AddressCheck(DatabaseAddress database) {
 
     public Optional<Misdirection> ofKafka(OutboxTables outbox, List<String> slots, Map<?, ?> client) {
         try (Connection connection = connect()) {
-            List<TableId> tables =
+            List<TableName> tables =
                     outbox.named().isEmpty() ? outbox.routed(connection) : MappedTable.ids(outbox.selected(connection));
             return PipelineIdentity.ofKafka(connection, slots, tables, client);
         } catch (SQLException | OperationException e) {

@@ -5,11 +5,11 @@ import io.outboxcdc.pipeline.kafka.FirstContact;
 import io.outboxcdc.pipeline.kafka.GroupReader;
 import io.outboxcdc.pipeline.kafka.KafkaAcls;
 import io.outboxcdc.pipeline.kafka.KafkaClients;
-import io.outboxcdc.pipeline.model.TableId;
 import io.outboxcdc.pipeline.postgres.DatabaseAddress;
 import io.outboxcdc.pipeline.postgres.Sql;
 import io.outboxcdc.pipeline.postgres.SqlErrors;
 import io.outboxcdc.pipeline.postgres.table.ParkedMessages;
+import io.outboxcdc.sql.TableName;
 import org.apache.kafka.clients.admin.Admin;
 import org.apache.kafka.clients.admin.GroupListing;
 import org.apache.kafka.clients.admin.ListConsumerGroupOffsetsResult;
@@ -53,7 +53,7 @@ public record ConsumerProgress(List<String> groups, List<DatabaseAddress> inboxe
         Map<String, String> states = fromOffsets(client, records, notes);
         for (DatabaseAddress database : inboxes) {
             try (Connection connection = database.connect()) {
-                for (TableId inbox : ParkedMessages.inboxes(connection)) {
+                for (TableName inbox : ParkedMessages.inboxes(connection)) {
                     readInbox(connection, Sql.related(inbox, "message"), id, states, notes);
                 }
             } catch (SQLException e) {
@@ -67,7 +67,7 @@ public record ConsumerProgress(List<String> groups, List<DatabaseAddress> inboxe
 
     /** An inbox commits the offset of a message that it stores, so its state overrides the offset's. */
     private static void readInbox(
-            Connection connection, TableId messages, String id, Map<String, String> states, Consumer<String> notes)
+            Connection connection, TableName messages, String id, Map<String, String> states, Consumer<String> notes)
             throws SQLException {
         try {
             Sql.forEach(

@@ -6,7 +6,7 @@ import io.outboxcdc.pipeline.operation.ProgressLog;
 import io.outboxcdc.pipeline.postgres.Sql;
 import io.outboxcdc.pipeline.postgres.catalog.CatalogReader;
 import io.outboxcdc.pipeline.postgres.catalog.ReplicationSlot;
-import org.postgresql.replication.LogSequenceNumber;
+import io.outboxcdc.sql.internal.task.Lsn;
 
 import java.sql.Connection;
 import java.sql.SQLException;
@@ -82,7 +82,7 @@ public enum DeliveryState {
             }
             if (slot.get()
                     .confirmed()
-                    .filter(lsn -> lsn.compareTo(LogSequenceNumber.valueOf(position)) >= 0)
+                    .filter(lsn -> lsn.compareTo(Lsn.parse(position)) >= 0)
                     .isEmpty()) {
                 state = BEHIND;
             }

@@ -1,8 +1,8 @@
 package io.outboxcdc.delivery.verify;
 
 import io.outboxcdc.delivery.table.MappedTable;
-import io.outboxcdc.pipeline.model.TableId;
 import io.outboxcdc.pipeline.postgres.Sql;
+import io.outboxcdc.sql.TableName;
 
 import java.sql.Connection;
 import java.sql.SQLException;
@@ -47,20 +47,20 @@ final class DetachedPartitions {
     private DetachedPartitions() {}
 
     /** Whether the table may have such partitions, and the role may not see their list. */
-    static boolean areHidden(Connection connection, TableId table) throws SQLException {
+    static boolean areHidden(Connection connection, TableName table) throws SQLException {
         return listing(connection, table) == Listing.FORBIDDEN;
     }
 
     /** The statement that makes the list readable; empty text if it already is. */
-    static String missingGrant(Connection connection, TableId table, String role) throws SQLException {
+    static String missingGrant(Connection connection, TableName table, String role) throws SQLException {
         String grant = "SELECT format(' GRANT SELECT ON %1$I.%2$I, %1$I.%3$I TO %4$s;', ?, ?, ?, ?)";
         return areHidden(connection, table)
                 ? Sql.text(
                         connection,
                         grant,
                         table.schema(),
-                        Sql.related(table, "partition").name(),
-                        Sql.related(table, "slot").name(),
+                        Sql.related(table, "partition").table(),
+                        Sql.related(table, "slot").table(),
                         role)
                 : "";
     }
@@ -77,7 +77,7 @@ final class DetachedPartitions {
         return partitions;
     }
 
-    private static Listing listing(Connection connection, TableId table) throws SQLException {
+    private static Listing listing(Connection connection, TableName table) throws SQLException {
         return Listing.valueOf(Sql.text(
                 connection,
                 LISTING,
@@ -86,7 +86,7 @@ final class DetachedPartitions {
                 table.sql()));
     }
 
-    private static List<String> waiting(Connection connection, TableId table, VerifyOptions options)
+    private static List<String> waiting(Connection connection, TableName table, VerifyOptions options)
             throws SQLException {
         return Sql.texts(
                 connection,

@@ -66,7 +66,7 @@ public record EventLookup(VerifyOptions options, ConsumerProgress consumers) {
                                         table.time().orElse("NULL::timestamptz"),
                                         table.name(),
                                         table.idIn(List.of(id))),
-                        row -> new Row(table.id().toString(), row.getString(1), row.getString(2), row.getString(3))));
+                        row -> new Row(table.id().unquoted(), row.getString(1), row.getString(2), row.getString(3))));
             }
         } catch (SQLException e) {
             notes.add("Cannot show the row: " + SqlErrors.firstLine(e));

@@ -3,9 +3,9 @@ package io.outboxcdc.delivery.verify;
 import io.outboxcdc.delivery.rule.Fact;
 import io.outboxcdc.delivery.table.MappedTable;
 import io.outboxcdc.pipeline.model.ColumnRole;
-import io.outboxcdc.pipeline.model.TableId;
 import io.outboxcdc.pipeline.postgres.Sql;
 import io.outboxcdc.pipeline.postgres.catalog.CatalogTable;
+import io.outboxcdc.sql.TableName;
 
 import java.util.LinkedHashSet;
 import java.util.List;
@@ -119,11 +119,11 @@ record OutboxColumns(MappedTable mapped, boolean commitTimes, boolean validatesI
                     + " (date_part('epoch', pg_xact_commit_timestamp(xmin)) * 1000000)::bigint END, cmin::text::bigint";
         }
         if (order instanceof OrderSource.Column counter) {
-            return counter(TableId.quote(column(counter.column()).name()) + "::text");
+            return counter(TableName.quote(column(counter.column()).name()) + "::text");
         }
         if (order instanceof OrderSource.Member member) {
             String path = member.path().stream().map(Sql::literal).collect(Collectors.joining(", "));
-            String column = TableId.quote(member.column());
+            String column = TableName.quote(member.column());
             String type = column(member.column()).type();
             if (type.equals("bytea")) {
                 throw new CannotVerifyException(

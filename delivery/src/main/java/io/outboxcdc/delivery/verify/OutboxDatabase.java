@@ -48,7 +48,7 @@ public final class OutboxDatabase implements AutoCloseable {
             boolean marked,
             boolean idsMayClash) {
         List<String> tableNames() {
-            return tables.stream().map(table -> table.id().toString()).toList();
+            return tables.stream().map(table -> table.id().unquoted()).toList();
         }
     }
 

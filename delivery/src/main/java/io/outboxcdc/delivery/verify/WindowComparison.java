@@ -81,7 +81,7 @@ public final class WindowComparison implements AutoCloseable {
         tables.add(table);
         // Keep row_security on if a policy shows all rows, because turning it off makes every policy an error.
         boolean openPolicy = RowSecurity.find(
-                        connection, table.id().schema(), table.id().name(), "", null)
+                        connection, table.id().schema(), table.id().table(), "", null)
                 .stream()
                 .anyMatch(found -> !found.hidesRows());
         Sql.execute(connection, "SET LOCAL row_security = " + openPolicy);

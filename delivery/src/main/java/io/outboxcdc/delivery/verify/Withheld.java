@@ -6,11 +6,11 @@ import io.outboxcdc.delivery.table.Transactions;
 import io.outboxcdc.delivery.topic.EventId;
 import io.outboxcdc.pipeline.deadletter.DeadLetter;
 import io.outboxcdc.pipeline.deadletter.DeadLetterJournal;
-import io.outboxcdc.pipeline.model.TableId;
 import io.outboxcdc.pipeline.postgres.Sql;
 import io.outboxcdc.pipeline.postgres.SqlErrors;
 import io.outboxcdc.pipeline.postgres.catalog.CatalogReader;
 import io.outboxcdc.pipeline.postgres.table.HoldTables;
+import io.outboxcdc.sql.TableName;
 import org.apache.kafka.clients.consumer.ConsumerRecord;
 import org.jspecify.annotations.Nullable;
 
@@ -45,7 +45,7 @@ final class Withheld {
     /** For each event with dead letters, whether all of them were redriven. */
     private final Map<UUID, Boolean> redriven = new HashMap<>();
 
-    private final List<TableId> outboxes;
+    private final List<TableName> outboxes;
 
     /** The ids with an unresolved dead letter, like {@link #held}. */
     private long @Nullable [] rejected;
@@ -65,7 +65,7 @@ final class Withheld {
                         ? List.of()
                         : List.of("SELECT event_id FROM " + holds.waiting(options.slots())
                                 + " AS waiting WHERE reason IS NULL"));
-        for (TableId outbox : outboxes) {
+        for (TableName outbox : outboxes) {
             DeadLetterJournal journal = DeadLetterJournal.of(connection, outbox);
             if (journal.exists() && new CatalogReader(connection).isReadable(journal.table())) {
                 journals.add(journal);
@@ -150,8 +150,8 @@ final class Withheld {
         journals.forEach(journal ->
                 queries.add("SELECT event_id FROM " + journal.table().sql() + " WHERE state = 'unresolved'"));
         try {
-            for (TableId outbox : outboxes) {
-                TableId kept = Sql.related(outbox, "kept_row");
+            for (TableName outbox : outboxes) {
+                TableName kept = Sql.related(outbox, "kept_row");
                 if (Sql.exists(connection, kept, "kept_at") && new CatalogReader(connection).isReadable(kept)) {
                     queries.add("SELECT event_id FROM " + kept.sql());
                 }

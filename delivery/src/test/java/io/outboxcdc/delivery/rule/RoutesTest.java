@@ -4,6 +4,7 @@ import io.outboxcdc.delivery.table.MappedTable;
 import io.outboxcdc.delivery.table.OutboxTables;
 import io.outboxcdc.delivery.topic.EventTopics;
 import io.outboxcdc.pipeline.model.Pipeline;
+import io.outboxcdc.sql.TableName;
 import org.jspecify.annotations.Nullable;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
@@ -47,9 +48,7 @@ class RoutesTest {
                 topic -> hidden);
 
         Route route = routes.of(
-                new MappedTable(
-                        OutboxTables.DEFAULT_TABLE, "outbox", pipeline.routers().get(0), Map.of()),
-                "order");
+                new MappedTable(TableName.OUTBOX, "outbox", pipeline.routers().get(0), Map.of()), "order");
 
         assertThat(route.facts().keySet().stream().sorted().findFirst()).isEqualTo(Optional.ofNullable(doubt));
         assertThat(route.accepts("outbox.event.order-dlt")).isEqualTo(elsewhere);

@@ -2,7 +2,7 @@ package io.outboxcdc.delivery.verify;
 
 import io.outboxcdc.delivery.ledger.Finding;
 import io.outboxcdc.pipeline.connect.offset.Divergence;
-import io.outboxcdc.pipeline.postgres.slot.Lsn;
+import io.outboxcdc.sql.internal.task.Lsn;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 

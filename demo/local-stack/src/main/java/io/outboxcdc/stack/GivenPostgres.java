@@ -1,8 +1,8 @@
 package io.outboxcdc.stack;
 
-import io.outboxcdc.pipeline.model.TableId;
 import io.outboxcdc.pipeline.postgres.Sql;
 import io.outboxcdc.pipeline.postgres.catalog.CatalogReader;
+import io.outboxcdc.sql.TableName;
 
 import java.net.UnknownHostException;
 import java.sql.Connection;
@@ -36,7 +36,7 @@ final class GivenPostgres {
         boolean publishedByRelay;
         try (Connection connection = address.connect()) {
             walLevel = Sql.text(connection, "SHOW wal_level");
-            publishedByRelay = new CatalogReader(connection).isOfRelay(TableId.parse("outbox"));
+            publishedByRelay = new CatalogReader(connection).isOfRelay(TableName.parse("outbox"));
         } catch (SQLException e) {
             String hint =
                     address.password().isEmpty() ? " No password was given: set it in the URL or in PGPASSWORD." : "";

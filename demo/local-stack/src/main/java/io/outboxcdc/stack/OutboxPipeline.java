@@ -6,12 +6,12 @@ import io.outboxcdc.pipeline.check.Facts;
 import io.outboxcdc.pipeline.check.finding.Finding;
 import io.outboxcdc.pipeline.connect.file.ShippedConnector;
 import io.outboxcdc.pipeline.model.Pipeline;
-import io.outboxcdc.pipeline.model.TableId;
 import io.outboxcdc.pipeline.postgres.Sql;
 import io.outboxcdc.pipeline.postgres.catalog.Catalog;
 import io.outboxcdc.pipeline.postgres.catalog.CatalogReader;
 import io.outboxcdc.sql.SqlScriptException;
 import io.outboxcdc.sql.SqlScripts;
+import io.outboxcdc.sql.TableName;
 
 import java.io.IOException;
 import java.nio.file.Path;
@@ -178,7 +178,7 @@ public final class OutboxPipeline implements AutoCloseable {
         Map<String, String> settings = configuration(home);
         settings.put("database.user", connectorsRole);
         Pipeline pipeline = Pipeline.of(settings);
-        Catalog catalog = new CatalogReader(connection).read(pipeline, new TableId("public", "outbox"));
+        Catalog catalog = new CatalogReader(connection).read(pipeline, TableName.OUTBOX);
         return Checks.run(pipeline, Facts.none(CONNECTOR).with(catalog)).stream()
                 .filter(Finding::blocksDeployment)
                 .toList();

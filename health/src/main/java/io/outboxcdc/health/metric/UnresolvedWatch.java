@@ -7,7 +7,7 @@ import io.outboxcdc.health.sample.SlotStatus;
 import io.outboxcdc.health.state.Backlog;
 import io.outboxcdc.pipeline.connect.reader.ConnectTarget;
 import io.outboxcdc.pipeline.model.ExpectedSlot;
-import io.outboxcdc.pipeline.model.TableId;
+import io.outboxcdc.sql.TableName;
 
 import java.util.ArrayList;
 import java.util.HashMap;
@@ -36,8 +36,8 @@ public final class UnresolvedWatch implements AutoCloseable {
     }
 
     /** The inboxes that have parked messages, by database. */
-    public Map<String, List<TableId>> parkedInboxes() {
-        Map<String, List<TableId>> all = new HashMap<>();
+    public Map<String, List<TableName>> parkedInboxes() {
+        Map<String, List<TableName>> all = new HashMap<>();
         byDatabase.forEach((name, counts) -> all.put(name, counts.parkedInboxes()));
         return all;
     }

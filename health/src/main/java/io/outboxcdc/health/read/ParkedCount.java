@@ -1,8 +1,8 @@
 package io.outboxcdc.health.read;
 
 import io.outboxcdc.pipeline.Reading;
-import io.outboxcdc.pipeline.model.TableId;
 import io.outboxcdc.pipeline.postgres.table.ParkedMessages;
+import io.outboxcdc.sql.TableName;
 
 import java.util.List;
 import java.util.Set;
@@ -21,7 +21,7 @@ final class ParkedCount {
                 .filter(count -> !foreignSchemas.contains(count.inbox().schema()))
                 .mapToLong(ParkedMessages.Count::messages)
                 .sum();
-        List<TableId> unreadable = messages.unreadable().stream()
+        List<TableName> unreadable = messages.unreadable().stream()
                 .filter(table -> !foreignSchemas.contains(table.schema()))
                 .toList();
         return total > 0 || unreadable.isEmpty()

@@ -8,10 +8,10 @@ import io.outboxcdc.pipeline.Reading;
 import io.outboxcdc.pipeline.binding.RecordedCluster;
 import io.outboxcdc.pipeline.model.ExpectedSlot;
 import io.outboxcdc.pipeline.model.Pipeline;
-import io.outboxcdc.pipeline.model.TableId;
 import io.outboxcdc.pipeline.postgres.AdvisoryLock;
 import io.outboxcdc.pipeline.postgres.Sql;
-import io.outboxcdc.pipeline.postgres.slot.Lsn;
+import io.outboxcdc.sql.TableName;
+import io.outboxcdc.sql.internal.task.Lsn;
 import io.outboxcdc.sql.internal.task.ServerIdentity;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -40,7 +40,7 @@ public final class PostgresReader implements AutoCloseable {
     private final Map<String, OutboxFacts> outboxes = new HashMap<>();
     private final Publications publications;
     private final Capabilities capabilities;
-    private List<TableId> measured = List.of();
+    private List<TableName> measured = List.of();
     private DatabaseTarget target;
     private int samples;
 
@@ -62,7 +62,7 @@ public final class PostgresReader implements AutoCloseable {
                 target = configured.watching(RegisteredSlots.addTo(configured, open, search));
             }
             publications.watch(target.slots());
-            List<TableId> tables = target.slots().stream()
+            List<TableName> tables = target.slots().stream()
                     .filter(slot -> !publications.isTableFree(slot))
                     .flatMap(slot -> publications.tables(slot).stream())
                     .toList();

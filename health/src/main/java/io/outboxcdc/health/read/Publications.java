@@ -5,7 +5,6 @@ import io.outboxcdc.health.state.PublicationFacts;
 import io.outboxcdc.pipeline.connect.reader.ConnectorFacts;
 import io.outboxcdc.pipeline.model.ExpectedSlot;
 import io.outboxcdc.pipeline.model.Pipeline;
-import io.outboxcdc.pipeline.model.TableId;
 import io.outboxcdc.pipeline.postgres.Sql;
 import io.outboxcdc.pipeline.postgres.catalog.Catalog;
 import io.outboxcdc.pipeline.postgres.catalog.CatalogReader;
@@ -13,6 +12,7 @@ import io.outboxcdc.pipeline.postgres.catalog.CatalogTable;
 import io.outboxcdc.pipeline.postgres.slot.ComparisonMark;
 import io.outboxcdc.pipeline.postgres.slot.PublicationChange;
 import io.outboxcdc.pipeline.postgres.slot.SlotRegistrations;
+import io.outboxcdc.sql.TableName;
 
 import java.sql.Connection;
 import java.sql.SQLException;
@@ -50,7 +50,8 @@ final class Publications {
         if (isAnotherPipelinesDefault(connection, slot, pipeline, catalog) || isTableFree(pipeline, catalog)) {
             catalog = reader.read(pipeline);
         }
-        List<TableId> outboxes = catalog.tables().stream().map(CatalogTable::id).toList();
+        List<TableName> outboxes =
+                catalog.tables().stream().map(CatalogTable::id).toList();
         // The marks come first, so that none is ahead of the server's transactions.
         ComparisonMark.Marks marks = new ComparisonMark(connection, slot.slot()).read(outboxes);
         PublicationChange change =
@@ -103,12 +104,12 @@ final class Publications {
      */
     private static boolean isAnotherPipelinesDefault(
             Connection connection, ExpectedSlot slot, Pipeline pipeline, Catalog catalog) throws SQLException {
-        TableId expected = slot.tableId();
-        List<TableId> published = catalog.tables().stream()
+        TableName expected = slot.tableId();
+        List<TableName> published = catalog.tables().stream()
                 .filter(CatalogTable::published)
                 .map(CatalogTable::id)
                 .toList();
-        boolean unroutedDefault = expected.equals(TableId.parse("outbox"))
+        boolean unroutedDefault = expected.equals(TableName.parse("outbox"))
                 && !pipeline.isOutbox(expected)
                 && catalog.tables().stream().anyMatch(table -> table.id().equals(expected));
         if (!unroutedDefault || published.equals(List.of(expected))) {
@@ -130,13 +131,13 @@ final class Publications {
     }
 
     /** A slot's outboxes as last read; never empty. */
-    List<TableId> tables(ExpectedSlot slot) {
+    List<TableName> tables(ExpectedSlot slot) {
         PublicationFacts known = latest.get(slot);
         return known == null ? List.of(slot.tableId()) : known.tables(slot);
     }
 
     /** The outbox whose registry tracks the slot. */
-    TableId table(ExpectedSlot slot) {
+    TableName table(ExpectedSlot slot) {
         return tables(slot).get(0);
     }
 }

@@ -1,10 +1,10 @@
 package io.outboxcdc.health.read;
 
 import io.outboxcdc.pipeline.Reading;
-import io.outboxcdc.pipeline.model.TableId;
 import io.outboxcdc.pipeline.postgres.Sql;
 import io.outboxcdc.pipeline.postgres.SqlErrors;
 import io.outboxcdc.service.ConnectionFailure;
+import io.outboxcdc.sql.TableName;
 import io.outboxcdc.sql.internal.Backoff;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
@@ -86,7 +86,7 @@ final class ReconnectingSession implements AutoCloseable {
     }
 
     private String missingPrivilege() {
-        String user = TableId.quote(target.user());
+        String user = TableName.quote(target.user());
         if (session == null) {
             return "ask an administrator to grant " + user + " CONNECT on the database";
         }

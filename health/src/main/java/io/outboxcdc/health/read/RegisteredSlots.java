@@ -1,8 +1,8 @@
 package io.outboxcdc.health.read;
 
 import io.outboxcdc.pipeline.model.ExpectedSlot;
-import io.outboxcdc.pipeline.model.TableId;
 import io.outboxcdc.pipeline.postgres.Sql;
+import io.outboxcdc.sql.TableName;
 
 import java.sql.Connection;
 import java.sql.SQLException;
@@ -31,8 +31,8 @@ final class RegisteredSlots {
         Map<String, ExpectedSlot> slots = new LinkedHashMap<>();
         target.slots().forEach(slot -> slots.put(slot.slot(), slot));
         Object registries = search.names(connection, "_slot");
-        for (TableId outbox :
-                Sql.list(connection, OUTBOXES, row -> new TableId(row.getString(1), row.getString(2)), registries)) {
+        for (TableName outbox :
+                Sql.list(connection, OUTBOXES, row -> new TableName(row.getString(1), row.getString(2)), registries)) {
             String query = "SELECT slot_name, publication_name FROM "
                     + Sql.related(outbox, "slot").sql() + " ORDER BY 1";
             for (Map.Entry<String, String> row :

@@ -2,9 +2,9 @@ package io.outboxcdc.health.read;
 
 import io.outboxcdc.health.state.RelayFacts;
 import io.outboxcdc.pipeline.Reading;
-import io.outboxcdc.pipeline.model.TableId;
 import io.outboxcdc.pipeline.postgres.Sql;
 import io.outboxcdc.pipeline.postgres.catalog.CatalogReader;
+import io.outboxcdc.sql.TableName;
 import io.outboxcdc.sql.internal.task.Jdbc.RowMapper;
 
 import java.sql.Connection;
@@ -23,15 +23,15 @@ record RelayReading(Connection connection, SuffixSearch search) {
      *
      * @param own the outboxes of the monitored slots; another service's relay need not be readable
      */
-    Optional<Reading<RelayFacts>> read(List<TableId> own) {
+    Optional<Reading<RelayFacts>> read(List<TableName> own) {
         try {
-            List<Map.Entry<TableId, Boolean>> tables = Sql.list(
+            List<Map.Entry<TableName, Boolean>> tables = Sql.list(
                     connection,
                     ServerSql.RELAY_TABLES,
-                    row -> Map.entry(new TableId(row.getString(1), row.getString(2)), row.getBoolean(3)),
+                    row -> Map.entry(new TableName(row.getString(1), row.getString(2)), row.getBoolean(3)),
                     (Object) search.names(connection, "_shard"));
             List<RelayFacts> relays = new ArrayList<>();
-            for (Map.Entry<TableId, Boolean> table : tables) {
+            for (Map.Entry<TableName, Boolean> table : tables) {
                 if (table.getValue()) {
                     relays.add(read(table.getKey()));
                 } else if (relays.isEmpty() && (own.isEmpty() || own.contains(table.getKey()))) {
@@ -49,11 +49,11 @@ record RelayReading(Connection connection, SuffixSearch search) {
         }
     }
 
-    private RelayFacts read(TableId table) throws SQLException {
+    private RelayFacts read(TableName table) throws SQLException {
         int shards = (int) Sql.number(
                 connection,
                 "SELECT count(*) FROM " + Sql.related(table, "shard").sql());
-        TableId topics = Sql.related(table, "relay_topic");
+        TableName topics = Sql.related(table, "relay_topic");
         List<String> lost = new CatalogReader(connection).isReadable(topics)
                 ? Sql.texts(
                         connection,

@@ -14,7 +14,6 @@ import io.outboxcdc.pipeline.model.ExpectedSlot;
 import io.outboxcdc.pipeline.postgres.Sql;
 import io.outboxcdc.pipeline.postgres.catalog.CatalogReader;
 import io.outboxcdc.pipeline.postgres.catalog.ServerSettings;
-import io.outboxcdc.pipeline.postgres.slot.Lsn;
 import io.outboxcdc.pipeline.postgres.slot.ServiceReport;
 import io.outboxcdc.pipeline.postgres.slot.SlotHarms;
 import io.outboxcdc.pipeline.postgres.slot.SlotRegistration;
@@ -22,6 +21,7 @@ import io.outboxcdc.pipeline.postgres.slot.SlotRegistrations;
 import io.outboxcdc.pipeline.postgres.table.AuditFacts;
 import io.outboxcdc.pipeline.postgres.table.AuditReading;
 import io.outboxcdc.sql.internal.task.Jdbc.RowMapper;
+import io.outboxcdc.sql.internal.task.Lsn;
 
 import java.sql.Connection;
 import java.sql.SQLException;

@@ -1,10 +1,10 @@
 package io.outboxcdc.health.read;
 
 import io.outboxcdc.health.read.Capabilities.Source;
-import io.outboxcdc.pipeline.model.TableId;
 import io.outboxcdc.pipeline.postgres.Sql;
 import io.outboxcdc.pipeline.postgres.catalog.ReplicationSlot;
 import io.outboxcdc.pipeline.postgres.slot.InactiveSlots;
+import io.outboxcdc.sql.TableName;
 
 /**
  * The monitor's SQL, for PostgreSQL 14 to 18. A role with {@code pg_monitor} may run all of them; none takes a lock that a
@@ -206,7 +206,7 @@ final class ServerSql {
     }
 
     /** Reads the oldest rows of each shard by the relay's index, which needs the shard count as a literal, and estimates the rest. */
-    static String relay(TableId outbox, int shards) {
+    static String relay(TableName outbox, int shards) {
         return """
                 SELECT greatest(sum(w.rows), CASE WHEN max(w.rows) = 1000 THEN
                         (SELECT reltuples FROM pg_class WHERE oid = to_regclass(%2$s)) END)::bigint

@@ -5,7 +5,7 @@ import io.outboxcdc.health.state.SlotFacts.Decoding;
 import io.outboxcdc.health.state.SlotFacts.Walsender;
 import io.outboxcdc.health.state.SlotIdentity;
 import io.outboxcdc.pipeline.postgres.catalog.ReplicationSlot;
-import io.outboxcdc.pipeline.postgres.slot.Lsn;
+import io.outboxcdc.sql.internal.task.Lsn;
 
 import java.sql.ResultSet;
 import java.sql.SQLException;

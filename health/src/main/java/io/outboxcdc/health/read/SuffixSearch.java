@@ -1,7 +1,7 @@
 package io.outboxcdc.health.read;
 
-import io.outboxcdc.pipeline.model.TableId;
 import io.outboxcdc.pipeline.postgres.Sql;
+import io.outboxcdc.sql.TableName;
 import org.jspecify.annotations.Nullable;
 
 import java.sql.Connection;
@@ -24,27 +24,27 @@ final class SuffixSearch {
     /** The OID is a literal, because a generic plan would scan the catalog. */
     private static final String NEWER = """
             SELECT nspname, relname FROM pg_class c JOIN pg_namespace n ON n.oid = relnamespace
-            WHERE c.oid > '%d'::oid AND relkind IN ('r', 'v') AND relname ~ '_(slot|shard|waiting)$'""";
+            WHERE c.oid > '%d'::oid AND relkind IN ('r', 'v') AND relname ~ '._(slot|shard|waiting)$'""";
 
-    private final Set<TableId> found = new LinkedHashSet<>();
+    private final Set<TableName> found = new LinkedHashSet<>();
     private @Nullable Connection searchedOn;
     private long fullSearchNanos;
     private long highestOid;
 
     /** The names of the relations with this suffix. Some may have been dropped, or be unrelated to an outbox. */
     String[] names(Connection connection, String suffix) throws SQLException {
-        return search(connection, suffix).map(TableId::name).distinct().toArray(String[]::new);
+        return search(connection, suffix).map(TableName::table).distinct().toArray(String[]::new);
     }
 
     /** The outboxes that those relations would belong to. */
-    List<TableId> outboxes(Connection connection, String suffix) throws SQLException {
+    List<TableName> outboxes(Connection connection, String suffix) throws SQLException {
         return search(connection, suffix)
-                .map(table -> new TableId(
-                        table.schema(), table.name().substring(0, table.name().lastIndexOf(suffix))))
+                .map(table -> new TableName(
+                        table.schema(), table.table().substring(0, table.table().lastIndexOf(suffix))))
                 .toList();
     }
 
-    private Stream<TableId> search(Connection connection, String suffix) throws SQLException {
+    private Stream<TableName> search(Connection connection, String suffix) throws SQLException {
         // A new connection may lead to another server.
         if (!connection.equals(searchedOn) || System.nanoTime() - fullSearchNanos > FULL_SEARCH_INTERVAL.toNanos()) {
             searchedOn = connection;
@@ -55,9 +55,9 @@ final class SuffixSearch {
         long highest = Sql.number(connection, "SELECT max(oid) FROM pg_class");
         if (highest > highestOid) {
             found.addAll(Sql.list(
-                    connection, NEWER.formatted(highestOid), row -> new TableId(row.getString(1), row.getString(2))));
+                    connection, NEWER.formatted(highestOid), row -> new TableName(row.getString(1), row.getString(2))));
         }
         highestOid = highest;
-        return found.stream().filter(table -> table.name().endsWith(suffix));
+        return found.stream().filter(table -> table.table().endsWith(suffix));
     }
 }

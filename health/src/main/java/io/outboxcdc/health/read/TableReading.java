@@ -3,10 +3,10 @@ package io.outboxcdc.health.read;
 import io.outboxcdc.health.state.InsertCount;
 import io.outboxcdc.health.state.OutboxFacts;
 import io.outboxcdc.health.state.OutboxFacts.Partition;
-import io.outboxcdc.pipeline.model.TableId;
 import io.outboxcdc.pipeline.postgres.Sql;
 import io.outboxcdc.pipeline.postgres.catalog.CatalogReader;
 import io.outboxcdc.pipeline.postgres.table.TableFindings;
+import io.outboxcdc.sql.TableName;
 
 import java.sql.Connection;
 import java.sql.ResultSet;
@@ -28,9 +28,9 @@ record TableReading(Connection connection, String slot) {
     private record Relation(Optional<Partition> partition, long rows, long bytes) {}
 
     /** The sum of a slot's outboxes, with the partition horizon of the one that runs out first. */
-    OutboxFacts read(List<TableId> tables) throws SQLException {
+    OutboxFacts read(List<TableName> tables) throws SQLException {
         List<OutboxFacts> all = new ArrayList<>();
-        for (TableId table : tables) {
+        for (TableName table : tables) {
             all.add(read(table));
         }
         OutboxFacts first = Collections.min(
@@ -47,20 +47,20 @@ record TableReading(Connection connection, String slot) {
     }
 
     /** Cheap enough for every sample, and waits for no lock. */
-    InsertCount inserts(List<TableId> tables) throws SQLException {
+    InsertCount inserts(List<TableName> tables) throws SQLException {
         long rows = 0;
-        for (TableId table : tables) {
+        for (TableName table : tables) {
             rows += Sql.first(connection, ServerSql.WRITES, row -> row.getLong(1), table.sql())
                     .orElse(0L);
         }
         return new InsertCount(rows, System.currentTimeMillis());
     }
 
-    static boolean hasServerOffsets(Connection connection, TableId outbox) throws SQLException {
+    static boolean hasServerOffsets(Connection connection, TableName outbox) throws SQLException {
         return Sql.exists(connection, Sql.related(outbox, "server_offset"), "offset_val");
     }
 
-    private OutboxFacts read(TableId table) throws SQLException {
+    private OutboxFacts read(TableName table) throws SQLException {
         List<Relation> relations =
                 Sql.list(connection, ServerSql.OUTBOX, TableReading::relation, table.sql(), table.sql());
         List<Partition> partitions =
@@ -86,7 +86,7 @@ record TableReading(Connection connection, String slot) {
         return new Relation(partition, row.getLong("rows"), row.getLong("bytes"));
     }
 
-    private double makeAhead(TableId upkeep) throws SQLException {
+    private double makeAhead(TableName upkeep) throws SQLException {
         return new CatalogReader(connection).isReadable(upkeep)
                 ? Sql.first(connection, ServerSql.MAKE_AHEAD.formatted(upkeep.sql()), row -> row.getDouble(1))
                         .orElse(MAKE_AHEAD_SECONDS)

@@ -12,7 +12,6 @@ import io.outboxcdc.pipeline.kafka.KafkaAcls;
 import io.outboxcdc.pipeline.kafka.TopicScanner;
 import io.outboxcdc.pipeline.model.ExpectedSlot;
 import io.outboxcdc.pipeline.model.Shard;
-import io.outboxcdc.pipeline.model.TableId;
 import io.outboxcdc.pipeline.model.TransformChain;
 import io.outboxcdc.pipeline.postgres.Sql;
 import io.outboxcdc.pipeline.postgres.catalog.CatalogReader;
@@ -20,6 +19,7 @@ import io.outboxcdc.pipeline.postgres.table.HeldCount;
 import io.outboxcdc.pipeline.postgres.table.HoldTables;
 import io.outboxcdc.pipeline.postgres.table.ParkedMessages;
 import io.outboxcdc.service.Daemons;
+import io.outboxcdc.sql.TableName;
 import org.apache.kafka.common.KafkaException;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -71,7 +71,7 @@ public final class UnresolvedCounts implements AutoCloseable {
     private final Map<String, Reading<HeldCount>> heldByPipeline = new ConcurrentHashMap<>();
     private final Map<String, HeldCount> held = new ConcurrentHashMap<>();
     private volatile OptionalLong parked = OptionalLong.empty();
-    private volatile List<TableId> parkedInboxes = List.of();
+    private volatile List<TableName> parkedInboxes = List.of();
     private volatile Future<?> reading = CompletableFuture.completedFuture(null);
 
     /** {@code kafka} gives the client settings for a slot's dead letters, or none. */
@@ -132,7 +132,7 @@ public final class UnresolvedCounts implements AutoCloseable {
         return Optional.ofNullable(waitByPipeline.get(database.name()));
     }
 
-    public List<TableId> parkedInboxes() {
+    public List<TableName> parkedInboxes() {
         return parkedInboxes;
     }
 
@@ -213,7 +213,7 @@ public final class UnresolvedCounts implements AutoCloseable {
      * pipelines.
      */
     private boolean countKeptRows(ExpectedSlot slot) {
-        TableId outbox = slot.tableId();
+        TableName outbox = slot.tableId();
         Reading<Boolean> usesServer = connection.attempt(open -> TableReading.hasServerOffsets(open, outbox));
         if (!usesServer.value().orElse(false)) {
             return false;
@@ -230,8 +230,8 @@ public final class UnresolvedCounts implements AutoCloseable {
         Reading<Optional<Long>> count = connection.attempt(open -> {
             CatalogReader catalog = new CatalogReader(open);
             List<Long> counts = new ArrayList<>();
-            for (TableId outbox : search.outboxes(open, "_shard")) {
-                TableId kept = Sql.related(outbox, "kept_row");
+            for (TableName outbox : search.outboxes(open, "_shard")) {
+                TableName kept = Sql.related(outbox, "kept_row");
                 if (catalog.isOfRelay(outbox) && catalog.isReadable(kept)) {
                     counts.add(Sql.number(open, "SELECT count(*) FROM " + kept.sql()));
                 }

@@ -7,7 +7,7 @@ import io.outboxcdc.health.state.SlotFacts;
 import io.outboxcdc.health.state.WalCleanup;
 import io.outboxcdc.pipeline.postgres.Sql;
 import io.outboxcdc.pipeline.postgres.catalog.ServerSettings;
-import io.outboxcdc.pipeline.postgres.slot.Lsn;
+import io.outboxcdc.sql.internal.task.Lsn;
 
 import java.sql.Connection;
 import java.sql.ResultSet;

@@ -10,7 +10,7 @@ import io.outboxcdc.health.state.SlotFacts;
 import io.outboxcdc.health.state.Thresholds;
 import io.outboxcdc.health.state.TimeLag;
 import io.outboxcdc.health.state.TimeSeries;
-import io.outboxcdc.pipeline.postgres.slot.Lsn;
+import io.outboxcdc.sql.internal.task.Lsn;
 
 import java.time.Instant;
 import java.util.Optional;

@@ -21,7 +21,7 @@ import io.outboxcdc.pipeline.connect.reader.SlotPosition.Outlook;
 import io.outboxcdc.pipeline.model.ExpectedSlot;
 import io.outboxcdc.pipeline.model.ExpectedSlot.ConnectorRef;
 import io.outboxcdc.pipeline.postgres.slot.ComparisonResult;
-import io.outboxcdc.pipeline.postgres.slot.Lsn;
+import io.outboxcdc.sql.internal.task.Lsn;
 
 import java.time.Clock;
 import java.time.Duration;

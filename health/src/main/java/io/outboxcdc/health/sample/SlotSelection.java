@@ -8,9 +8,9 @@ import io.outboxcdc.pipeline.model.ExpectedSlot;
 import io.outboxcdc.pipeline.model.ExpectedSlot.Kind;
 import io.outboxcdc.pipeline.model.Pipeline;
 import io.outboxcdc.pipeline.model.Shard;
-import io.outboxcdc.pipeline.model.TableId;
 import io.outboxcdc.pipeline.postgres.catalog.CatalogTable;
 import io.outboxcdc.pipeline.postgres.slot.SlotRegistration;
+import io.outboxcdc.sql.TableName;
 
 import java.util.ArrayList;
 import java.util.HashMap;
@@ -130,7 +130,7 @@ record SlotSelection(Sources sources, Evaluator evaluator, IdentityWatch identit
         if (facts == null
                 || server.registered().containsKey(slot.slot())
                 || Shard.of(slot.slot()).base().equals(DEFAULT)
-                || !slot.tableId().equals(TableId.parse(DEFAULT))) {
+                || !slot.tableId().equals(TableName.parse(DEFAULT))) {
             return false;
         }
         Pipeline pipeline = facts.pipeline();

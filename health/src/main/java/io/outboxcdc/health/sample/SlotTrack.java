@@ -26,7 +26,7 @@ import io.outboxcdc.pipeline.connect.offset.WorkerSettings;
 import io.outboxcdc.pipeline.connect.reader.ConnectorFacts;
 import io.outboxcdc.pipeline.model.ExpectedSlot;
 import io.outboxcdc.pipeline.postgres.slot.ComparisonResult;
-import io.outboxcdc.pipeline.postgres.slot.Lsn;
+import io.outboxcdc.sql.internal.task.Lsn;
 
 import java.time.Duration;
 import java.time.Instant;

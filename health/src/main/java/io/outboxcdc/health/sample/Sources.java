@@ -10,8 +10,8 @@ import io.outboxcdc.pipeline.connect.ConnectClient;
 import io.outboxcdc.pipeline.connect.reader.ConnectReader;
 import io.outboxcdc.pipeline.connect.reader.ConnectTarget;
 import io.outboxcdc.pipeline.connect.reader.SlotPosition;
-import io.outboxcdc.pipeline.postgres.slot.Lsn;
 import io.outboxcdc.service.Daemons;
+import io.outboxcdc.sql.internal.task.Lsn;
 
 import java.time.Duration;
 import java.util.Collection;

@@ -73,7 +73,7 @@ public final class AcceptedFilter {
 
     private static Optional<String> checksum(PublicationFacts facts) {
         String filters = facts.catalog().tables().stream()
-                .flatMap(table -> table.rowFilter().map(filter -> table.id() + filter).stream())
+                .flatMap(table -> table.rowFilter().map(filter -> table.id().unquoted() + filter).stream())
                 .sorted()
                 .collect(Collectors.joining());
         return filters.isEmpty() || filters.contains(LOCKED)

@@ -1,8 +1,8 @@
 package io.outboxcdc.health.state;
 
-import io.outboxcdc.pipeline.model.TableId;
 import io.outboxcdc.pipeline.postgres.catalog.CatalogTable;
 import io.outboxcdc.pipeline.postgres.slot.ComparisonResult;
+import io.outboxcdc.sql.TableName;
 
 import java.util.List;
 import java.util.Optional;
@@ -36,7 +36,7 @@ public record ExcludedRows(Set<String> published, Optional<Fault> fault, Optiona
      * @param publishedSince the label of that offset
      */
     ExcludedRows after(PublicationFacts facts, boolean hasStreamed, Optional<Long> publishedSince) {
-        List<TableId> excluded = facts.excludedTables();
+        List<TableName> excluded = facts.excludedTables();
         Set<String> seen = new TreeSet<>(published);
         facts.catalog().tables().stream()
                 .map(CatalogTable::id)
@@ -113,7 +113,7 @@ public record ExcludedRows(Set<String> published, Optional<Fault> fault, Optiona
     }
 
     /** Without the connector's configuration the names are assumed, so only the same assumption is comparable. */
-    private static String key(PublicationFacts facts, TableId table) {
-        return facts.pipeline().configured() ? table.toString() : table + " in " + facts.name();
+    private static String key(PublicationFacts facts, TableName table) {
+        return facts.pipeline().configured() ? table.unquoted() : table.unquoted() + " in " + facts.name();
     }
 }

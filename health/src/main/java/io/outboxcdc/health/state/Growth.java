@@ -1,6 +1,6 @@
 package io.outboxcdc.health.state;
 
-import io.outboxcdc.pipeline.postgres.slot.Lsn;
+import io.outboxcdc.sql.internal.task.Lsn;
 
 import java.time.Duration;
 import java.time.Instant;
@@ -124,8 +124,8 @@ public final class Growth {
 
     /** Whether {@code restart_lsn} has missed its turn to advance. */
     private boolean isPinned(Observation sample, SlotFacts slot) {
-        if (!restart.equals(Lsn.restart(slot.slot())) || released.isAfter(sample.now())) {
-            restart = Lsn.restart(slot.slot());
+        if (!restart.equals(slot.slot().restart()) || released.isAfter(sample.now())) {
+            restart = slot.slot().restart();
             released = sample.now();
         }
         return seconds(Duration.between(released, sample.now()))

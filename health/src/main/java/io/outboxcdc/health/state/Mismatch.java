@@ -4,8 +4,8 @@ import io.outboxcdc.pipeline.connect.RunState;
 import io.outboxcdc.pipeline.connect.offset.Gap;
 import io.outboxcdc.pipeline.connect.offset.OffsetCheck;
 import io.outboxcdc.pipeline.connect.reader.ConnectorFacts;
-import io.outboxcdc.pipeline.postgres.slot.Lsn;
 import io.outboxcdc.pipeline.postgres.slot.SlotRegistration;
+import io.outboxcdc.sql.internal.task.Lsn;
 
 import java.time.Duration;
 import java.time.Instant;

@@ -15,9 +15,9 @@ import io.outboxcdc.pipeline.connect.offset.StoredOffset;
 import io.outboxcdc.pipeline.connect.reader.ConnectorFacts;
 import io.outboxcdc.pipeline.model.ExpectedSlot;
 import io.outboxcdc.pipeline.postgres.catalog.CatalogTable;
-import io.outboxcdc.pipeline.postgres.slot.Lsn;
 import io.outboxcdc.pipeline.postgres.slot.ServiceReport;
 import io.outboxcdc.pipeline.postgres.slot.SlotRegistration;
+import io.outboxcdc.sql.internal.task.Lsn;
 
 import java.time.Duration;
 import java.time.Instant;

@@ -1,7 +1,7 @@
 package io.outboxcdc.health.state;
 
-import io.outboxcdc.pipeline.postgres.slot.Lsn;
 import io.outboxcdc.pipeline.postgres.slot.SlotRegistration;
+import io.outboxcdc.sql.internal.task.Lsn;
 
 import java.util.Optional;
 

@@ -6,11 +6,11 @@ import io.outboxcdc.pipeline.check.finding.ExclusionSteps;
 import io.outboxcdc.pipeline.check.finding.Finding;
 import io.outboxcdc.pipeline.model.ExpectedSlot;
 import io.outboxcdc.pipeline.model.Pipeline;
-import io.outboxcdc.pipeline.model.TableId;
 import io.outboxcdc.pipeline.postgres.catalog.Catalog;
 import io.outboxcdc.pipeline.postgres.catalog.CatalogTable;
 import io.outboxcdc.pipeline.postgres.slot.ComparisonMark;
 import io.outboxcdc.pipeline.postgres.slot.PublicationChange;
+import io.outboxcdc.sql.TableName;
 
 import java.util.Comparator;
 import java.util.List;
@@ -54,7 +54,7 @@ public record PublicationFacts(
     }
 
     /** The slot's outboxes, with the configured table first. If no outbox exists, returns just the configured table. */
-    public List<TableId> tables(ExpectedSlot slot) {
+    public List<TableName> tables(ExpectedSlot slot) {
         return catalog.tables().isEmpty()
                 ? List.of(slot.tableId())
                 : catalog.tables().stream()
@@ -74,12 +74,12 @@ public record PublicationFacts(
     }
 
     /** The existing outboxes whose rows are being skipped. */
-    List<TableId> excludedTables() {
+    List<TableName> excludedTables() {
         List<String> objects = critical().map(Finding::object).toList();
         return catalog.tables().stream()
                 .map(CatalogTable::id)
                 .filter(table -> objects.stream()
-                        .anyMatch(object -> !object.startsWith("table ") || object.equals("table " + table)))
+                        .anyMatch(object -> !object.startsWith("table ") || object.equals("table " + table.unquoted())))
                 .toList();
     }
 

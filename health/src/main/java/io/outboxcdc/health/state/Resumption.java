@@ -1,6 +1,6 @@
 package io.outboxcdc.health.state;
 
-import io.outboxcdc.pipeline.postgres.slot.Lsn;
+import io.outboxcdc.sql.internal.task.Lsn;
 
 import java.time.Duration;
 import java.time.Instant;

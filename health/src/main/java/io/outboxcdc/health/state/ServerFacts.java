@@ -5,10 +5,10 @@ import io.outboxcdc.pipeline.Words;
 import io.outboxcdc.pipeline.check.finding.Finding;
 import io.outboxcdc.pipeline.model.ExpectedSlot;
 import io.outboxcdc.pipeline.postgres.catalog.ServerSettings;
-import io.outboxcdc.pipeline.postgres.slot.Lsn;
 import io.outboxcdc.pipeline.postgres.slot.SlotHarms;
 import io.outboxcdc.pipeline.postgres.slot.SlotRegistration;
 import io.outboxcdc.pipeline.postgres.table.AuditFacts;
+import io.outboxcdc.sql.internal.task.Lsn;
 
 import java.time.Instant;
 import java.util.List;

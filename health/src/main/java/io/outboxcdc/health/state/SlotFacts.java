@@ -1,7 +1,7 @@
 package io.outboxcdc.health.state;
 
 import io.outboxcdc.pipeline.postgres.catalog.ReplicationSlot;
-import io.outboxcdc.pipeline.postgres.slot.Lsn;
+import io.outboxcdc.sql.internal.task.Lsn;
 
 import java.util.Optional;
 import java.util.OptionalDouble;
@@ -85,7 +85,7 @@ public record SlotFacts(
 
     /** A physical slot has one position: what its client has flushed. */
     public Optional<Lsn> confirmed() {
-        return slot.logical() ? Lsn.confirmed(slot) : Lsn.restart(slot);
+        return slot.logical() ? slot.confirmed() : slot.restart();
     }
 
     /** Whether the walsender cannot send its last message. While it streams, a full socket shows as WalSenderWriteData instead. */
@@ -103,7 +103,7 @@ public record SlotFacts(
     }
 
     public long retainedBytes(Lsn head) {
-        return isLost() ? 0 : Lsn.restart(slot).map(head::bytesSince).orElse(0L);
+        return isLost() ? 0 : slot.restart().map(head::bytesSince).orElse(0L);
     }
 
     public long unconfirmedBytes(Lsn flushed) {

@@ -3,8 +3,8 @@ package io.outboxcdc.health.state;
 import io.outboxcdc.pipeline.connect.offset.Gap;
 import io.outboxcdc.pipeline.connect.offset.StoredOffset;
 import io.outboxcdc.pipeline.postgres.slot.ComparisonResult;
-import io.outboxcdc.pipeline.postgres.slot.Lsn;
 import io.outboxcdc.pipeline.postgres.slot.SlotRegistration;
+import io.outboxcdc.sql.internal.task.Lsn;
 
 import java.time.Instant;
 import java.util.Optional;

@@ -1,7 +1,7 @@
 package io.outboxcdc.health.state;
 
 import io.outboxcdc.health.state.TimeSeries.Point;
-import io.outboxcdc.pipeline.postgres.slot.Lsn;
+import io.outboxcdc.sql.internal.task.Lsn;
 
 import java.time.Instant;
 import java.util.Iterator;

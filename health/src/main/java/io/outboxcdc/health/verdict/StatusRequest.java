@@ -6,12 +6,12 @@ import io.outboxcdc.pipeline.model.ExpectedSlot;
 import io.outboxcdc.pipeline.model.Pipeline;
 import io.outboxcdc.pipeline.model.Shard;
 import io.outboxcdc.pipeline.model.SlotNames;
-import io.outboxcdc.pipeline.model.TableId;
 import io.outboxcdc.pipeline.postgres.DatabaseAddress;
 import io.outboxcdc.pipeline.postgres.catalog.CatalogReader;
 import io.outboxcdc.pipeline.postgres.catalog.CatalogTable;
 import io.outboxcdc.pipeline.postgres.catalog.ShardReader;
 import io.outboxcdc.pipeline.postgres.slot.InactiveSlots;
+import io.outboxcdc.sql.TableName;
 
 import java.sql.Connection;
 import java.sql.SQLException;
@@ -92,24 +92,24 @@ public record StatusRequest(
         if (pipeline.isEmpty() && Shard.of(slotName).base().equals(DEFAULT)) {
             return DEFAULT;
         }
-        List<TableId> published =
+        List<TableName> published =
                 catalog.publishedTables(pipeline.flatMap(Pipeline::publication).orElse(slotName));
         if (pipeline.isEmpty() && slot.isEmpty() && published.isEmpty()) {
             throw unidentified();
         }
-        if (published.contains(TableId.parse(DEFAULT)) && !routesOnlyOthers(pipeline, published)) {
+        if (published.contains(TableName.parse(DEFAULT)) && !routesOnlyOthers(pipeline, published)) {
             return DEFAULT;
         }
-        Stream<TableId> tables = pipeline.isEmpty()
+        Stream<TableName> tables = pipeline.isEmpty()
                 ? published.stream()
                 : Stream.concat(
                         catalog.outboxTables(pipeline.get()).stream().map(CatalogTable::id),
                         pipeline.get().namedTables().stream());
-        return tables.findFirst().map(TableId::sql).orElse(DEFAULT);
+        return tables.findFirst().map(TableName::sql).orElse(DEFAULT);
     }
 
-    private static boolean routesOnlyOthers(Optional<Pipeline> pipeline, List<TableId> published) {
-        return pipeline.filter(found -> !found.isOutbox(TableId.parse(DEFAULT))
+    private static boolean routesOnlyOthers(Optional<Pipeline> pipeline, List<TableName> published) {
+        return pipeline.filter(found -> !found.isOutbox(TableName.parse(DEFAULT))
                         && published.stream().anyMatch(found::isOutbox))
                 .isPresent();
     }

@@ -3,13 +3,13 @@ package io.outboxcdc.health.verdict;
 import io.outboxcdc.pipeline.binding.ConnectorSearch;
 import io.outboxcdc.pipeline.check.finding.Finding;
 import io.outboxcdc.pipeline.model.SlotNames;
-import io.outboxcdc.pipeline.model.TableId;
 import io.outboxcdc.pipeline.postgres.Sql;
 import io.outboxcdc.pipeline.postgres.SqlErrors;
 import io.outboxcdc.pipeline.postgres.catalog.CatalogReader;
 import io.outboxcdc.pipeline.postgres.catalog.ShardReader;
 import io.outboxcdc.pipeline.postgres.slot.InactiveSlots;
 import io.outboxcdc.pipeline.postgres.slot.SlotRegistrations;
+import io.outboxcdc.sql.TableName;
 
 import java.sql.Connection;
 import java.sql.SQLException;
@@ -68,7 +68,7 @@ public final class UnidentifiedPipeline extends RuntimeException {
     /** A slot counts with a publication of its name, or if an outbox has registered it. Only then can it be called missing. */
     private static boolean hasEvidence(Connection connection, StatusRequest request) throws SQLException {
         CatalogReader catalog = new CatalogReader(connection);
-        TableId assumed = TableId.parse(request.table().orElse(ConnectorSearch.DEFAULT));
+        TableName assumed = TableName.parse(request.table().orElse(ConnectorSearch.DEFAULT));
         List<String> names = request.slot().or(() -> SlotNames.usualSlot(request.connector())).stream()
                 .toList();
         for (String slot : new ShardReader(connection).slots(names)) {
@@ -76,7 +76,7 @@ public final class UnidentifiedPipeline extends RuntimeException {
             if (known && Sql.hasRows(connection, "SELECT FROM pg_publication WHERE pubname = ?", slot)) {
                 return true;
             }
-            for (TableId table : Stream.concat(Stream.of(assumed), catalog.publishedTables(slot).stream())
+            for (TableName table : Stream.concat(Stream.of(assumed), catalog.publishedTables(slot).stream())
                     .toList()) {
                 if (SlotRegistrations.read(connection, table, slot).isPresent()) {
                     return true;

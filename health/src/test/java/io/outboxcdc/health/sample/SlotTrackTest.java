@@ -12,7 +12,7 @@ import io.outboxcdc.health.state.Thresholds;
 import io.outboxcdc.pipeline.connect.offset.Gap;
 import io.outboxcdc.pipeline.connect.offset.StoredOffset;
 import io.outboxcdc.pipeline.connect.offset.WorkerSettings;
-import io.outboxcdc.pipeline.postgres.slot.Lsn;
+import io.outboxcdc.sql.internal.task.Lsn;
 import org.junit.jupiter.api.Test;
 
 import java.time.Duration;

@@ -17,21 +17,20 @@ import io.outboxcdc.pipeline.connect.reader.ConnectorFacts;
 import io.outboxcdc.pipeline.model.ExpectedSlot;
 import io.outboxcdc.pipeline.model.ExpectedSlot.ConnectorRef;
 import io.outboxcdc.pipeline.model.Pipeline;
-import io.outboxcdc.pipeline.model.TableId;
 import io.outboxcdc.pipeline.postgres.catalog.Catalog;
 import io.outboxcdc.pipeline.postgres.catalog.CatalogTable;
 import io.outboxcdc.pipeline.postgres.catalog.ReplicationSlot;
 import io.outboxcdc.pipeline.postgres.catalog.ServerSettings;
 import io.outboxcdc.pipeline.postgres.slot.ComparisonMark;
-import io.outboxcdc.pipeline.postgres.slot.Lsn;
 import io.outboxcdc.pipeline.postgres.slot.PublicationChange;
 import io.outboxcdc.pipeline.postgres.slot.ServiceReport;
 import io.outboxcdc.pipeline.postgres.slot.SlotHarms;
 import io.outboxcdc.pipeline.postgres.slot.SlotRegistration;
 import io.outboxcdc.pipeline.postgres.table.AuditFacts;
+import io.outboxcdc.sql.TableName;
+import io.outboxcdc.sql.internal.task.Lsn;
 import io.outboxcdc.sql.internal.task.SlotRow;
 import io.outboxcdc.sql.internal.task.TaskCode;
-import org.postgresql.replication.LogSequenceNumber;
 
 import java.time.Duration;
 import java.time.Instant;
@@ -647,10 +646,8 @@ public final class SampleBuilder {
                         ReplicationSlot.isLost(walStatus, invalidation.isPresent(), false),
                         failover,
                         false,
-                        Optional.of(LogSequenceNumber.valueOf(head - restartBehind)),
-                        beingCreated
-                                ? Optional.empty()
-                                : Optional.of(LogSequenceNumber.valueOf(head - confirmedBehind))),
+                        Optional.of(new Lsn(head - restartBehind)),
+                        beingCreated ? Optional.empty() : Optional.of(new Lsn(head - confirmedBehind))),
                 walStatus,
                 safeWalSize,
                 10,
@@ -816,9 +813,9 @@ public final class SampleBuilder {
                 "public.outbox"));
         all.putAll(config);
         List<CatalogTable.Relation> relations = new ArrayList<>();
-        relations.add(new CatalogTable.Relation(TableId.parse("outbox"), partitioned, true, covered));
+        relations.add(new CatalogTable.Relation(TableName.parse("outbox"), partitioned, true, covered));
         unlogged.ifPresent(
-                name -> relations.add(new CatalogTable.Relation(TableId.parse(name), false, false, covered)));
+                name -> relations.add(new CatalogTable.Relation(TableName.parse(name), false, false, covered)));
         List<CatalogTable.Column> columns = Stream.of(
                         "id", "aggregate_type", "aggregate_id", "event_type", "payload", "headers")
                 .map(name -> new CatalogTable.Column(name, "text", 'S', false, false, false, false, true))

@@ -1,7 +1,7 @@
 package io.outboxcdc.health.state;
 
 import io.outboxcdc.pipeline.connect.offset.Gap;
-import io.outboxcdc.pipeline.postgres.slot.Lsn;
+import io.outboxcdc.sql.internal.task.Lsn;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.Arguments;

@@ -8,7 +8,7 @@ import io.outboxcdc.it.fixture.TestStacks;
 import io.outboxcdc.it.fixture.VerifyRun;
 import io.outboxcdc.pipeline.connect.offset.StoredOffset;
 import io.outboxcdc.pipeline.connect.reader.ConnectReader;
-import io.outboxcdc.pipeline.postgres.slot.Lsn;
+import io.outboxcdc.sql.internal.task.Lsn;
 import io.outboxcdc.sql.internal.task.OffsetKey;
 import io.outboxcdc.stack.GivenDatabaseConsent;
 import io.outboxcdc.stack.JvmProfile;

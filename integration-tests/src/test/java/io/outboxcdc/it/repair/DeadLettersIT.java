@@ -12,7 +12,7 @@ import io.outboxcdc.it.fixture.WatchedPipeline;
 import io.outboxcdc.monitor.SlotMonitor;
 import io.outboxcdc.pipeline.deadletter.DeadLetterReader;
 import io.outboxcdc.pipeline.kafka.TopicScanner;
-import io.outboxcdc.pipeline.model.TableId;
+import io.outboxcdc.sql.TableName;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeAll;
@@ -273,7 +273,7 @@ class DeadLettersIT extends OperatedPipeline {
 
     private static Map<String, Long> unresolved() throws SQLException {
         try (Connection connection = pipeline.stack().postgres().connect()) {
-            return reader.unresolved(connection, List.of(TableId.parse("outbox")), List.of("outbox.dead-letter"));
+            return reader.unresolved(connection, List.of(TableName.parse("outbox")), List.of("outbox.dead-letter"));
         }
     }
 

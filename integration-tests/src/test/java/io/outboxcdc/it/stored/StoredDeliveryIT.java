@@ -5,9 +5,9 @@ import io.outboxcdc.it.sql.fixture.Databases;
 import io.outboxcdc.it.sql.fixture.PostgresVersion;
 import io.outboxcdc.it.sql.fixture.TestDatabase;
 import io.outboxcdc.pipeline.binding.RecordedCluster;
-import io.outboxcdc.pipeline.model.TableId;
 import io.outboxcdc.pipeline.postgres.slot.ComparisonMark;
 import io.outboxcdc.relay.core.BatchNote;
+import io.outboxcdc.sql.TableName;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.extension.RegisterExtension;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -27,7 +27,7 @@ class StoredDeliveryIT {
 
     static final List<StoredRelease> RELEASES = StoredRelease.having("database");
 
-    private static final List<TableId> OUTBOX = List.of(new TableId("public", "outbox"));
+    private static final List<TableName> OUTBOX = List.of(new TableName("public", "outbox"));
 
     @RegisterExtension
     final Databases databases = new Databases();
@@ -92,7 +92,7 @@ class StoredDeliveryIT {
         database.run("COMMENT ON TYPE app.own IS $$" + comment + "$$");
         try (Connection connection = database.connect()) {
             assertThat(new ComparisonMark(connection, "own")
-                            .read(List.of(new TableId("app", "own")))
+                            .read(List.of(new TableName("app", "own")))
                             .recovered())
                     .isNotEmpty()
                     .isEqualTo(comment);

@@ -1,7 +1,7 @@
 package io.outboxcdc.monitor.act;
 
 import com.fasterxml.jackson.annotation.JsonAutoDetect;
-import io.outboxcdc.pipeline.postgres.slot.Lsn;
+import io.outboxcdc.sql.internal.task.Lsn;
 
 import java.time.Duration;
 import java.time.Instant;

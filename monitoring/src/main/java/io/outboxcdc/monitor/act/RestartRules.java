@@ -4,7 +4,7 @@ import io.outboxcdc.health.sample.SlotStatus;
 import io.outboxcdc.health.state.SlotState;
 import io.outboxcdc.pipeline.connect.TaskFailure;
 import io.outboxcdc.pipeline.connect.reader.ConnectorFacts;
-import io.outboxcdc.pipeline.postgres.slot.Lsn;
+import io.outboxcdc.sql.internal.task.Lsn;
 
 import java.util.EnumSet;
 import java.util.Optional;

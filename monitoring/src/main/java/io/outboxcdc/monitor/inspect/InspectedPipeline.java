@@ -15,10 +15,10 @@ import io.outboxcdc.pipeline.check.finding.CommandHints;
 import io.outboxcdc.pipeline.connect.reader.ConnectTarget;
 import io.outboxcdc.pipeline.model.Pipeline;
 import io.outboxcdc.pipeline.model.Shard;
-import io.outboxcdc.pipeline.model.TableId;
 import io.outboxcdc.pipeline.operation.OperationException;
 import io.outboxcdc.pipeline.operation.ProgressLog;
 import io.outboxcdc.pipeline.postgres.DatabaseAddress;
+import io.outboxcdc.sql.TableName;
 
 import java.io.PrintWriter;
 import java.io.Writer;
@@ -101,7 +101,7 @@ record InspectedPipeline(
     }
 
     /** Empty while the database cannot be read. */
-    List<TableId> tables() {
+    List<TableName> tables() {
         return slot.flatMap(found -> found.observation().publication().map(facts -> facts.tables(found.expected())))
                 .orElse(List.of());
     }

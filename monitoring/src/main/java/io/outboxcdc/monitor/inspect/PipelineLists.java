@@ -5,11 +5,11 @@ import io.outboxcdc.pipeline.deadletter.DeadLetter;
 import io.outboxcdc.pipeline.deadletter.DeadLetterReader;
 import io.outboxcdc.pipeline.kafka.TopicScanner;
 import io.outboxcdc.pipeline.model.ColumnRole;
-import io.outboxcdc.pipeline.model.TableId;
 import io.outboxcdc.pipeline.postgres.Sql;
 import io.outboxcdc.pipeline.postgres.table.AuditFindingsTable;
 import io.outboxcdc.pipeline.postgres.table.AuditReading;
 import io.outboxcdc.pipeline.postgres.table.HoldTables;
+import io.outboxcdc.sql.TableName;
 
 import java.sql.Connection;
 import java.sql.SQLException;
@@ -94,7 +94,7 @@ record PipelineLists(InspectedPipeline pipeline) {
     Page findings(String start) throws SQLException {
         try (Connection connection = pipeline.connect()) {
             String slot = pipeline.slots().stream().findFirst().orElse("");
-            Optional<TableId> home = AuditReading.home(connection, pipeline.tables(), slot);
+            Optional<TableName> home = AuditReading.home(connection, pipeline.tables(), slot);
             return page(
                     start,
                     home.isEmpty()
@@ -139,7 +139,7 @@ record PipelineLists(InspectedPipeline pipeline) {
 
     private List<String> columns(Connection connection) throws SQLException {
         List<String> columns = new ArrayList<>();
-        for (TableId table : pipeline.tables()) {
+        for (TableName table : pipeline.tables()) {
             columns.addAll(Sql.list(
                     connection,
                     "SELECT attname FROM pg_attribute WHERE attrelid = to_regclass(?)",

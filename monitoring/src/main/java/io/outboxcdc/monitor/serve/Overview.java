@@ -12,7 +12,7 @@ import io.outboxcdc.monitor.incident.SlotDependencies;
 import io.outboxcdc.pipeline.check.finding.CommandHints;
 import io.outboxcdc.pipeline.connect.reader.ConnectorFacts;
 import io.outboxcdc.pipeline.model.ExpectedSlot;
-import io.outboxcdc.pipeline.model.TableId;
+import io.outboxcdc.sql.TableName;
 
 import java.util.EnumSet;
 import java.util.List;
@@ -120,19 +120,19 @@ record Overview(View view) {
         return keys.isEmpty() ? Stream.ofNullable(labels.get("database")).toList() : keys;
     }
 
-    private static TableId outbox(SlotStatus slot) {
+    private static TableName outbox(SlotStatus slot) {
         return slot.observation()
                 .publication()
                 .map(facts -> facts.tables(slot.expected()).get(0))
                 .orElse(slot.expected().tableId());
     }
 
-    private static String forEach(String command, Stream<TableId> tables) {
+    private static String forEach(String command, Stream<TableName> tables) {
         return tables.distinct()
                 .map(table -> command
                         + CommandHints.option(
                                 "--table",
-                                table.toString().matches("[a-z_]+\\.[a-z_]+") ? table.toString() : table.sql()))
+                                table.unquoted().matches("[a-z_]+\\.[a-z_]+") ? table.unquoted() : table.sql()))
                 .reduce((one, other) -> one + "; " + other)
                 .orElse(command);
     }

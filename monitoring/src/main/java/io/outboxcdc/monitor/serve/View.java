@@ -5,7 +5,7 @@ import io.outboxcdc.health.sample.HealthSample;
 import io.outboxcdc.health.verdict.HealthReport;
 import io.outboxcdc.monitor.alert.Alert;
 import io.outboxcdc.monitor.incident.Incident;
-import io.outboxcdc.pipeline.model.TableId;
+import io.outboxcdc.sql.TableName;
 
 import java.util.List;
 import java.util.Map;
@@ -27,7 +27,7 @@ public record View(
         HealthReport health,
         Histories histories,
         Readiness readiness,
-        Map<String, List<TableId>> parkedInboxes,
+        Map<String, List<TableName>> parkedInboxes,
         List<Alert> resolved,
         List<Incident> incidents,
         List<String> receiverFailures,
@@ -66,7 +66,7 @@ public record View(
                 idleJobs);
     }
 
-    public View with(Map<String, List<TableId>> inboxes, List<Incident> open, List<String> failures) {
+    public View with(Map<String, List<TableName>> inboxes, List<Incident> open, List<String> failures) {
         return new View(
                 healthSample,
                 measurements,

@@ -6,7 +6,7 @@ import io.outboxcdc.pipeline.connect.reader.ConnectTarget;
 import io.outboxcdc.pipeline.deadletter.KeptRows;
 import io.outboxcdc.pipeline.model.ExpectedSlot;
 import io.outboxcdc.pipeline.model.Pipeline;
-import io.outboxcdc.pipeline.model.TableId;
+import io.outboxcdc.sql.TableName;
 import org.apache.kafka.common.KafkaException;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -21,7 +21,7 @@ import java.util.Set;
 record LetterCheck(Configuration configuration) {
     private static final Logger LOG = LoggerFactory.getLogger("slot-monitor.upkeep");
 
-    void run(Connection connection, String database, TableId outbox) throws SQLException {
+    void run(Connection connection, String database, TableName outbox) throws SQLException {
         Set<String> pipelines = new HashSet<>();
         for (ExpectedSlot slot : configuration.database(database).orElseThrow().slots()) {
             Optional<ConnectTarget> cluster = configuration.clusterWithKafka(slot);
@@ -31,7 +31,7 @@ record LetterCheck(Configuration configuration) {
         }
     }
 
-    private static void check(Connection connection, TableId outbox, ConnectTarget cluster, ExpectedSlot slot)
+    private static void check(Connection connection, TableName outbox, ConnectTarget cluster, ExpectedSlot slot)
             throws SQLException {
         try {
             Optional<Pipeline> pipeline = cluster.deployed(slot).filter(found -> found.isOutbox(outbox));

@@ -6,7 +6,6 @@ import io.outboxcdc.client.upkeep.UpkeepStep;
 import io.outboxcdc.health.metric.MaintenanceCounts;
 import io.outboxcdc.monitor.config.Configuration;
 import io.outboxcdc.monitor.config.Configuration.UpkeepTarget;
-import io.outboxcdc.pipeline.model.TableId;
 import io.outboxcdc.pipeline.postgres.Sql;
 import io.outboxcdc.service.Daemons;
 import io.outboxcdc.sql.TableName;
@@ -44,7 +43,7 @@ public final class UpkeepSchedule implements AutoCloseable {
 
     private final List<UpkeepTarget> targets;
     private final LetterCheck letters;
-    private final BiPredicate<String, TableId> keepsRows;
+    private final BiPredicate<String, TableName> keepsRows;
     private final Map<String, MaintenanceCounts> counts = new ConcurrentHashMap<>();
     private final ScheduledExecutorService threads;
 
@@ -53,7 +52,7 @@ public final class UpkeepSchedule implements AutoCloseable {
      *
      * @param keepsRows whether an outbox of a database must keep all its rows for now
      */
-    public UpkeepSchedule(Configuration configuration, BiPredicate<String, TableId> keepsRows) {
+    public UpkeepSchedule(Configuration configuration, BiPredicate<String, TableName> keepsRows) {
         this.keepsRows = keepsRows;
         this.targets = configuration.upkeeps();
         targets.forEach(target -> counts.put(target.database(), MaintenanceCounts.NONE));
@@ -127,9 +126,8 @@ public final class UpkeepSchedule implements AutoCloseable {
 
     private void outbox(UpkeepTarget target, TableName table) throws SQLException, InterruptedException {
         try (Connection connection = dataSource(target).getConnection()) {
-            TableId outbox = new TableId(table.schema(), table.table());
-            letters.run(connection, target.database(), outbox);
-            List<UpkeepStep> steps = keepsRows.test(target.database(), outbox)
+            letters.run(connection, target.database(), table);
+            List<UpkeepStep> steps = keepsRows.test(target.database(), table)
                     ? OutboxUpkeep.roundWithoutRetention(connection, table)
                     : OutboxUpkeep.round(connection, table);
             for (UpkeepStep step : steps) {

@@ -10,7 +10,6 @@ import io.outboxcdc.pipeline.check.Facts;
 import io.outboxcdc.pipeline.check.finding.Finding;
 import io.outboxcdc.pipeline.connect.offset.StoredOffset;
 import io.outboxcdc.pipeline.model.Pipeline;
-import io.outboxcdc.pipeline.model.TableId;
 import io.outboxcdc.pipeline.operation.OperationException;
 import io.outboxcdc.pipeline.postgres.DatabaseAddress;
 import io.outboxcdc.pipeline.postgres.Sql;
@@ -18,9 +17,10 @@ import io.outboxcdc.pipeline.postgres.catalog.Catalog;
 import io.outboxcdc.pipeline.postgres.catalog.CatalogReader;
 import io.outboxcdc.pipeline.postgres.catalog.CatalogTable;
 import io.outboxcdc.pipeline.postgres.catalog.ReplicationSlot;
-import io.outboxcdc.pipeline.postgres.slot.Lsn;
 import io.outboxcdc.pipeline.postgres.slot.SlotHarms;
 import io.outboxcdc.pipeline.postgres.table.TableFindings;
+import io.outboxcdc.sql.TableName;
+import io.outboxcdc.sql.internal.task.Lsn;
 
 import java.sql.Connection;
 import java.sql.SQLException;
@@ -106,8 +106,9 @@ final class DatabaseReview {
     private SlotDatabase slotDatabase(Connection connection) throws SQLException {
         CatalogReader catalog = new CatalogReader(connection);
         for (CatalogTable table : catalog.outboxTables(Pipeline.of(settings))) {
-            TableId id = table.id();
-            if (catalog.table(new TableId(id.schema(), id.name() + "_slot"), "").isPresent()) {
+            TableName id = table.id();
+            if (catalog.table(new TableName(id.schema(), id.table() + "_slot"), "")
+                    .isPresent()) {
                 return new SlotDatabase(connection, slot, List.of(id));
             }
         }

@@ -44,7 +44,7 @@ record FirstStartReview(Connection connection, Pipeline pipeline, String slot) {
     }
 
     private List<Finding> findings(CatalogTable table) throws SQLException {
-        String object = "table " + table.id();
+        String object = "table " + table.id().unquoted();
         // Within one transaction, age() has one reference point.
         connection.setAutoCommit(false);
         try {

@@ -2,11 +2,11 @@ package io.outboxcdc.operations.deploy;
 
 import io.outboxcdc.pipeline.check.finding.Finding;
 import io.outboxcdc.pipeline.model.Pipeline;
-import io.outboxcdc.pipeline.model.TableId;
 import io.outboxcdc.pipeline.postgres.Sql;
 import io.outboxcdc.pipeline.postgres.table.HeldCount;
 import io.outboxcdc.pipeline.postgres.table.HoldTables;
 import io.outboxcdc.router.internal.connector.routers.HoldOptions;
+import io.outboxcdc.sql.TableName;
 import io.outboxcdc.sql.internal.task.TaskCode;
 
 import java.sql.Connection;
@@ -43,13 +43,13 @@ record HoldReview(Pipeline pipeline) {
     }
 
     /** {@code connection} must be in auto-commit mode. */
-    Optional<Finding> ofDatabase(Connection connection, List<TableId> outboxes) throws SQLException {
+    Optional<Finding> ofDatabase(Connection connection, List<TableName> outboxes) throws SQLException {
         if (!pipeline.mayHold() || !options().needsOfDefault().isEmpty()) {
             return abandoned(connection, outboxes);
         }
-        for (TableId outbox : outboxes) {
-            TableId held = Sql.related(outbox, "held");
-            if (Sql.hasRows(connection, WRITABLE, pipeline.role().orElse(""), held.schema(), held.name())) {
+        for (TableName outbox : outboxes) {
+            TableName held = Sql.related(outbox, "held");
+            if (Sql.hasRows(connection, WRITABLE, pipeline.role().orElse(""), held.schema(), held.table())) {
                 return Optional.empty();
             }
         }
@@ -59,7 +59,7 @@ record HoldReview(Pipeline pipeline) {
                         + (pipeline.role().isPresent() ? "" : " --login ROLE"));
     }
 
-    private Optional<Finding> abandoned(Connection connection, List<TableId> outboxes) throws SQLException {
+    private Optional<Finding> abandoned(Connection connection, List<TableName> outboxes) throws SQLException {
         HeldCount held;
         try {
             held = HoldTables.of(connection, outboxes, false)

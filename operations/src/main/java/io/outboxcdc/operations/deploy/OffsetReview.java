@@ -10,7 +10,7 @@ import io.outboxcdc.pipeline.connect.offset.StoredOffset;
 import io.outboxcdc.pipeline.model.Pipeline;
 import io.outboxcdc.pipeline.postgres.SqlErrors;
 import io.outboxcdc.pipeline.postgres.catalog.ReplicationSlot;
-import io.outboxcdc.pipeline.postgres.slot.Lsn;
+import io.outboxcdc.sql.internal.task.Lsn;
 
 import java.sql.SQLException;
 import java.time.Instant;
@@ -130,7 +130,7 @@ final class OffsetReview {
         return context.slot().flatMap(ReplicationSlot::activePid).isEmpty()
                 && context.server().registered().isPresent()
                 && context.slot()
-                        .flatMap(Lsn::confirmed)
+                        .flatMap(ReplicationSlot::confirmed)
                         .equals(context.server().registered());
     }
 }

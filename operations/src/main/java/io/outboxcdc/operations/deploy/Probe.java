@@ -9,12 +9,12 @@ import io.outboxcdc.pipeline.model.Destination;
 import io.outboxcdc.pipeline.model.Pipeline;
 import io.outboxcdc.pipeline.model.Router;
 import io.outboxcdc.pipeline.model.Shard;
-import io.outboxcdc.pipeline.model.TableId;
 import io.outboxcdc.pipeline.postgres.DatabaseAddress;
 import io.outboxcdc.pipeline.postgres.Sql;
 import io.outboxcdc.pipeline.postgres.catalog.CatalogReader;
 import io.outboxcdc.pipeline.postgres.catalog.CatalogTable;
 import io.outboxcdc.pipeline.postgres.slot.SynchronizedStandbys;
+import io.outboxcdc.sql.TableName;
 import org.apache.kafka.clients.consumer.ConsumerRecord;
 import org.apache.kafka.common.KafkaException;
 import org.apache.kafka.common.errors.InterruptException;
@@ -149,13 +149,13 @@ public record Probe(
                     .flatMap(table::column)
                     .filter(column -> role != ColumnRole.ID || !(column.hasDefault() || column.identity()))
                     .ifPresent(column ->
-                            values.putIfAbsent(TableId.quote(column.name()), value(role, column, type, marker)));
+                            values.putIfAbsent(TableName.quote(column.name()), value(role, column, type, marker)));
         }
         table.columns().stream()
                 .filter(column -> column.name().matches("(?i)timestamp|created.*|occurred.*")
                         && column.category() == 'D'
                         && !column.hasDefault())
-                .forEach(column -> values.putIfAbsent(TableId.quote(column.name()), "now"));
+                .forEach(column -> values.putIfAbsent(TableName.quote(column.name()), "now"));
         String sql = "INSERT INTO %s (%s) VALUES (%s)"
                 .formatted(
                         table.id().sql(),

@@ -1,10 +1,10 @@
 package io.outboxcdc.operations.deploy;
 
 import io.outboxcdc.pipeline.check.finding.Finding;
-import io.outboxcdc.pipeline.model.TableId;
 import io.outboxcdc.pipeline.postgres.Sql;
 import io.outboxcdc.pipeline.postgres.catalog.Catalog;
 import io.outboxcdc.pipeline.postgres.catalog.CatalogTable;
+import io.outboxcdc.sql.TableName;
 import io.outboxcdc.sql.internal.task.RowSecurity;
 
 import java.sql.Connection;
@@ -27,11 +27,11 @@ final class RowSecurityReview {
 
     /** Checks the catalog's outboxes or, if it has none, those of the polling relay. */
     static List<Finding> findings(Connection connection, Catalog catalog) throws SQLException {
-        List<TableId> outboxes = catalog.tables().isEmpty()
-                ? Sql.list(connection, RELAY_OUTBOXES, row -> new TableId(row.getString(1), row.getString(2)))
+        List<TableName> outboxes = catalog.tables().isEmpty()
+                ? Sql.list(connection, RELAY_OUTBOXES, row -> new TableName(row.getString(1), row.getString(2)))
                 : catalog.tables().stream().map(CatalogTable::id).toList();
         List<Finding> findings = new ArrayList<>();
-        for (TableId outbox : outboxes) {
+        for (TableName outbox : outboxes) {
             find(connection, outbox, "relay|cdc")
                     .filter(RowSecurity::hidesRows)
                     .forEach(found -> findings.add(finding(found, found.policyFix() + ".")));
@@ -46,8 +46,8 @@ final class RowSecurityReview {
         return findings;
     }
 
-    private static Stream<RowSecurity> find(Connection connection, TableId outbox, String roles) throws SQLException {
-        return RowSecurity.find(connection, outbox.schema(), outbox.name(), TABLES, "(^|_)outbox_(" + roles + ")$")
+    private static Stream<RowSecurity> find(Connection connection, TableName outbox, String roles) throws SQLException {
+        return RowSecurity.find(connection, outbox.schema(), outbox.table(), TABLES, "(^|_)outbox_(" + roles + ")$")
                 .stream();
     }
 

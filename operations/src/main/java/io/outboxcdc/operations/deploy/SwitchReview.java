@@ -4,10 +4,10 @@ import io.outboxcdc.pipeline.check.finding.Finding;
 import io.outboxcdc.pipeline.model.ColumnRole;
 import io.outboxcdc.pipeline.model.Pipeline;
 import io.outboxcdc.pipeline.model.Router;
-import io.outboxcdc.pipeline.model.TableId;
 import io.outboxcdc.pipeline.postgres.DatabaseAddress;
 import io.outboxcdc.pipeline.postgres.Sql;
 import io.outboxcdc.pipeline.postgres.catalog.CatalogTable;
+import io.outboxcdc.sql.TableName;
 
 import java.sql.Connection;
 import java.sql.SQLException;
@@ -146,12 +146,12 @@ record SwitchReview(Pipeline running, Pipeline next, Optional<DatabaseAddress> d
                 .filter(table -> table.router(next).filter(router::equals).isPresent())
                 .filter(table -> !forbidsNull(
                         table.id(), router.column(role, table.columnNames()).orElse("")))
-                .map(table -> table.id().toString());
+                .map(table -> table.id().unquoted());
     }
 
-    private boolean forbidsNull(TableId table, String column) {
+    private boolean forbidsNull(TableName table, String column) {
         try (Connection connection = database.orElseThrow().connect()) {
-            return Sql.isTrue(connection, NOT_NULL, table.schema(), table.name(), column);
+            return Sql.isTrue(connection, NOT_NULL, table.schema(), table.table(), column);
         } catch (SQLException unproven) {
             return false;
         }

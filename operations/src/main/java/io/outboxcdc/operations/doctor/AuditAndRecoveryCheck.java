@@ -5,7 +5,6 @@ import io.outboxcdc.operations.recovery.RecoveryReadiness;
 import io.outboxcdc.pipeline.check.finding.Finding;
 import io.outboxcdc.pipeline.model.Pipeline;
 import io.outboxcdc.pipeline.model.Shard;
-import io.outboxcdc.pipeline.model.TableId;
 import io.outboxcdc.pipeline.operation.OperationException;
 import io.outboxcdc.pipeline.postgres.Sql;
 import io.outboxcdc.pipeline.postgres.SqlErrors;
@@ -13,6 +12,7 @@ import io.outboxcdc.pipeline.postgres.catalog.CatalogReader;
 import io.outboxcdc.pipeline.postgres.catalog.CatalogTable;
 import io.outboxcdc.pipeline.postgres.table.AuditAdvice;
 import io.outboxcdc.pipeline.postgres.table.AuditReading;
+import io.outboxcdc.sql.TableName;
 
 import java.sql.Connection;
 import java.sql.SQLException;
@@ -45,7 +45,7 @@ final class AuditAndRecoveryCheck {
         }
         String slot = pipeline.slot().get();
         try (Connection connection = target.database().orElseThrow().connect()) {
-            List<TableId> tables = new CatalogReader(connection)
+            List<TableName> tables = new CatalogReader(connection)
                     .outboxTables(pipeline).stream().map(CatalogTable::id).toList();
             return AuditAdvice.findings(AuditReading.read(connection, tables, slot), Shard.of(slot), target.name());
         } catch (SQLException e) {

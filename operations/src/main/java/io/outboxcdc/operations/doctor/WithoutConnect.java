@@ -6,10 +6,10 @@ import io.outboxcdc.pipeline.check.Facts;
 import io.outboxcdc.pipeline.check.finding.Finding;
 import io.outboxcdc.pipeline.model.Pipeline;
 import io.outboxcdc.pipeline.model.SlotNames;
-import io.outboxcdc.pipeline.model.TableId;
 import io.outboxcdc.pipeline.postgres.catalog.Catalog;
 import io.outboxcdc.pipeline.postgres.catalog.CatalogReader;
 import io.outboxcdc.pipeline.postgres.catalog.ShardReader;
+import io.outboxcdc.sql.TableName;
 
 import java.sql.Connection;
 import java.sql.SQLException;
@@ -44,8 +44,8 @@ final class WithoutConnect {
 
     private static List<Finding> ofSlot(Connection connection, String slot) throws SQLException {
         Pipeline pipeline = Pipeline.withoutConnector(slot, slot);
-        List<TableId> tables = new CatalogReader(connection).publishedTables(slot);
-        Catalog catalog = new CatalogReader(connection).read(pipeline, tables.toArray(TableId[]::new));
+        List<TableName> tables = new CatalogReader(connection).publishedTables(slot);
+        Catalog catalog = new CatalogReader(connection).read(pipeline, tables.toArray(TableName[]::new));
         if (catalog.publication().isEmpty()) {
             return List.of(Finding.warning(
                     "NOT_CHECKED",

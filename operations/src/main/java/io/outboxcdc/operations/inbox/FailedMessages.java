@@ -1,7 +1,7 @@
 package io.outboxcdc.operations.inbox;
 
-import io.outboxcdc.pipeline.model.TableId;
 import io.outboxcdc.pipeline.postgres.Sql;
+import io.outboxcdc.sql.TableName;
 import org.jspecify.annotations.Nullable;
 
 import java.sql.Connection;
@@ -68,7 +68,7 @@ public final class FailedMessages {
     /** Selects messages by consumer and id. A null {@code consumer} matches every consumer, and empty {@code ids} match every id. */
     public FailedMessages(
             Connection connection,
-            TableId inbox,
+            TableName inbox,
             @Nullable String consumer,
             List<String> ids,
             boolean includeRetrying) {

@@ -46,12 +46,12 @@ record DropObstacles(Connection connection, String slot) {
         List<String> obstacles = new ArrayList<>(risks.possibleLosses(slot, tables));
         for (MappedTable table : tables) {
             if (SlotRegistry.of(connection, slot, List.of(table.id())).read().isEmpty()) {
-                obstacles.add("the cleanup of " + table.id() + " would not wait for the replay");
+                obstacles.add("the cleanup of " + table.id().unquoted() + " would not wait for the replay");
             }
             // The remembered settings can be older than the application's first table-free event.
             String emit = Sql.related(table.id(), "emit").sql();
             if (Sql.isTrue(connection, "SELECT to_regproc(?) IS NOT NULL", emit)) {
-                obstacles.add("the events of " + Sql.related(table.id(), "emit") + " exist only in the WAL");
+                obstacles.add("the events of " + Sql.related(table.id(), "emit").unquoted() + " exist only in the WAL");
             }
         }
         if (!obstacles.isEmpty()) {

@@ -1,8 +1,8 @@
 package io.outboxcdc.operations.recovery;
 
 import io.outboxcdc.pipeline.Poll;
-import io.outboxcdc.pipeline.model.TableId;
 import io.outboxcdc.pipeline.postgres.Sql;
+import io.outboxcdc.sql.TableName;
 
 import java.sql.Connection;
 import java.sql.SQLException;
@@ -47,9 +47,9 @@ final class OpenTransactions {
     }
 
     /** Waits only for the writers of these tables and their partitions. */
-    static void awaitWriters(Connection connection, List<TableId> tables, Consumer<String> progress)
+    static void awaitWriters(Connection connection, List<TableName> tables, Consumer<String> progress)
             throws SQLException, InterruptedException {
-        Object names = tables.stream().map(TableId::sql).toArray(String[]::new);
+        Object names = tables.stream().map(TableName::sql).toArray(String[]::new);
         Optional<String> problem = await(connection, read(connection, OPEN + OF_TABLES, names), progress);
         if (problem.isPresent()) {
             throw new SQLException(problem.get());

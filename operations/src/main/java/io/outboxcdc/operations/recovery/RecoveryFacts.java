@@ -4,7 +4,7 @@ import io.outboxcdc.operations.slot.SlotContext;
 import io.outboxcdc.pipeline.connect.TaskFailure;
 import io.outboxcdc.pipeline.connect.offset.OffsetCheck;
 import io.outboxcdc.pipeline.model.Pipeline;
-import io.outboxcdc.pipeline.postgres.slot.Lsn;
+import io.outboxcdc.pipeline.postgres.catalog.ReplicationSlot;
 import io.outboxcdc.sql.internal.task.TaskCode;
 
 import java.util.EnumSet;
@@ -92,7 +92,7 @@ public record RecoveryFacts(
             // Without an offset, nothing shows that the registry's positions are from this server.
             boolean comparable = check.offset().isPresent()
                     || found.slot()
-                            .flatMap(Lsn::confirmed)
+                            .flatMap(ReplicationSlot::confirmed)
                             .equals(found.server().registered());
             offset = comparable
                             && check.result() == OffsetCheck.Result.COVERED

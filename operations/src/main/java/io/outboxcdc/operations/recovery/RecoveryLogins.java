@@ -1,8 +1,8 @@
 package io.outboxcdc.operations.recovery;
 
 import io.outboxcdc.pipeline.check.finding.Finding;
-import io.outboxcdc.pipeline.model.TableId;
 import io.outboxcdc.pipeline.postgres.Sql;
+import io.outboxcdc.sql.TableName;
 
 import java.sql.Connection;
 import java.sql.SQLException;
@@ -10,7 +10,7 @@ import java.util.List;
 import java.util.Optional;
 
 /** Checks in the catalog whether any login but a superuser could recover an outbox's slot. */
-record RecoveryLogins(Connection connection, TableId outbox) {
+record RecoveryLogins(Connection connection, TableName outbox) {
 
     /** The statements that the best login still needs. One that is named as {@code init} names it comes first, since the service uses it. */
     private static final String LOGIN = """
@@ -38,21 +38,21 @@ record RecoveryLogins(Connection connection, TableId outbox) {
             FROM pg_class c JOIN pg_roles r ON r.oid = relowner WHERE c.oid = ?::regclass""";
 
     Optional<Finding> finding() throws SQLException {
-        String object = "table " + outbox;
+        String object = "table " + outbox.unquoted();
         Optional<List<String>> needed = Sql.first(connection, LOGIN, row -> Sql.array(row, "statements"), outbox.sql());
         if (needed.isEmpty()) {
             return Optional.of(new Finding(
                     "RECOVERY_LOGIN",
                     Finding.Level.INFO,
                     object,
-                    "only a superuser could recover the slot of " + outbox,
+                    "only a superuser could recover the slot of " + outbox.unquoted(),
                     Sql.text(connection, CREATE, outbox.sql())));
         }
         return needed.filter(statements -> !statements.isEmpty())
                 .map(statements -> Finding.warning(
                         "RECOVERY_LOGIN",
                         object,
-                        "the recovery's login lacks privileges that a recovery of " + outbox + " needs",
+                        "the recovery's login lacks privileges that a recovery of " + outbox.unquoted() + " needs",
                         String.join(" ", statements)));
     }
 }

@@ -7,11 +7,11 @@ import io.outboxcdc.pipeline.check.Checks;
 import io.outboxcdc.pipeline.check.Facts;
 import io.outboxcdc.pipeline.check.finding.Finding;
 import io.outboxcdc.pipeline.model.Pipeline;
-import io.outboxcdc.pipeline.model.TableId;
 import io.outboxcdc.pipeline.postgres.catalog.Catalog;
 import io.outboxcdc.pipeline.postgres.catalog.CatalogReader;
 import io.outboxcdc.pipeline.postgres.catalog.CatalogTable;
 import io.outboxcdc.pipeline.postgres.slot.SynchronizedStandbys;
+import io.outboxcdc.sql.TableName;
 import io.outboxcdc.sql.internal.task.RecoveryOption;
 
 import java.sql.Connection;
@@ -64,7 +64,7 @@ record RecoveryRisks(Connection connection, Pipeline pipeline) {
                     || !logged
                     || (table.rowFilter().isPresent() && !knownFilter)) {
                 blockers.add("publication " + pipeline.publication().orElse("") + " does not deliver all inserts of "
-                        + table.id() + ". Fix that first; outboxctl doctor names the statement.");
+                        + table.id().unquoted() + ". Fix that first; outboxctl doctor names the statement.");
             }
         }
         boolean checksFilters = slotIsUsable && blockers.isEmpty();
@@ -100,9 +100,11 @@ record RecoveryRisks(Connection connection, Pipeline pipeline) {
             if (SlotRegistry.of(connection, slot, List.of(table.id()))
                     .outboxes()
                     .isEmpty()) {
-                deletions.add("a cleanup job can delete undelivered rows of " + table.id());
+                deletions.add("a cleanup job can delete undelivered rows of "
+                        + table.id().unquoted());
             } else if (!deleters.isEmpty()) {
-                deletions.add(String.join(" and ", deleters) + " can delete undelivered rows of " + table.id());
+                deletions.add(String.join(" and ", deleters) + " can delete undelivered rows of "
+                        + table.id().unquoted());
             }
         }
         return deletions;
@@ -121,10 +123,10 @@ record RecoveryRisks(Connection connection, Pipeline pipeline) {
     /** Our retention does not wait for an unregistered slot, so no statement of the operator covers it. */
     private List<String> unregistered(String slot, List<MappedTable> tables) throws SQLException {
         List<String> losses = new ArrayList<>();
-        for (TableId outbox :
+        for (TableName outbox :
                 SlotRegistry.of(connection, slot, MappedTable.ids(tables)).outboxes()) {
             if (SlotRegistry.of(connection, slot, List.of(outbox)).read().isEmpty()) {
-                losses.add("no slot registration protects the rows of " + outbox
+                losses.add("no slot registration protects the rows of " + outbox.unquoted()
                         + ", so undelivered ones may have been deleted");
             }
         }

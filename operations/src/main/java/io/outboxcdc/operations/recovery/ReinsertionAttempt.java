@@ -2,7 +2,8 @@ package io.outboxcdc.operations.recovery;
 
 import io.outboxcdc.operations.slot.SlotContext;
 import io.outboxcdc.pipeline.Words;
-import io.outboxcdc.pipeline.postgres.slot.Lsn;
+import io.outboxcdc.pipeline.postgres.catalog.ReplicationSlot;
+import io.outboxcdc.sql.internal.task.Lsn;
 
 import java.util.Optional;
 
@@ -18,7 +19,7 @@ record ReinsertionAttempt(long limit, Lsn start, Lsn end) {
 
     boolean isDeliveredBy(SlotContext found) {
         return found.slot()
-                .flatMap(Lsn::confirmed)
+                .flatMap(ReplicationSlot::confirmed)
                 .filter(position -> !end.isAfter(position))
                 .isPresent();
     }

@@ -5,9 +5,9 @@ import io.outboxcdc.delivery.table.OutboxTables;
 import io.outboxcdc.operations.replay.InsertOrder;
 import io.outboxcdc.operations.replay.ReplayQueue;
 import io.outboxcdc.pipeline.check.finding.Finding;
-import io.outboxcdc.pipeline.model.TableId;
 import io.outboxcdc.pipeline.postgres.Sql;
 import io.outboxcdc.pipeline.postgres.catalog.CatalogReader;
+import io.outboxcdc.sql.TableName;
 import io.outboxcdc.sql.internal.task.RecoveryOption;
 
 import java.sql.Connection;
@@ -42,7 +42,7 @@ public record ReplayOrder(Connection connection, OutboxTables outbox) {
                 findings.add(new Finding(
                         CODE,
                         refused ? Finding.Level.ERROR : Finding.Level.WARNING,
-                        "table " + table.id(),
+                        "table " + table.id().unquoted(),
                         order.describe(),
                         writersLock ? InsertOrder.FIX : NEEDS_LOCK));
             }
@@ -77,7 +77,7 @@ public record ReplayOrder(Connection connection, OutboxTables outbox) {
             return true;
         }
         for (MappedTable table : outbox.selectedIfAny(connection)) {
-            TableId record = Sql.related(table.id(), "schema_version");
+            TableName record = Sql.related(table.id(), "schema_version");
             if (new CatalogReader(connection).isReadable(record)
                     && Sql.isTrue(connection, STATED.formatted(record.sql()))) {
                 return true;

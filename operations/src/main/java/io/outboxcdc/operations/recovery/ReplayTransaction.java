@@ -5,7 +5,7 @@ import io.outboxcdc.operations.recovery.selection.Selected;
 import io.outboxcdc.operations.replay.ReplayQueue;
 import io.outboxcdc.pipeline.Words;
 import io.outboxcdc.pipeline.postgres.Sql;
-import io.outboxcdc.pipeline.postgres.slot.Lsn;
+import io.outboxcdc.sql.internal.task.Lsn;
 
 import java.sql.Connection;
 import java.sql.SQLException;

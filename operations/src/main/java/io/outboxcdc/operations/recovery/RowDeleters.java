@@ -1,7 +1,7 @@
 package io.outboxcdc.operations.recovery;
 
-import io.outboxcdc.pipeline.model.TableId;
 import io.outboxcdc.pipeline.postgres.Sql;
+import io.outboxcdc.sql.TableName;
 
 import java.sql.Connection;
 import java.sql.SQLException;
@@ -28,7 +28,7 @@ final class RowDeleters {
 
     private RowDeleters() {}
 
-    static List<String> of(Connection connection, TableId outbox) throws SQLException {
+    static List<String> of(Connection connection, TableName outbox) throws SQLException {
         return Sql.texts(connection, DELETERS, outbox.sql());
     }
 }

@@ -2,8 +2,8 @@ package io.outboxcdc.operations.recovery;
 
 import io.outboxcdc.pipeline.connect.offset.Divergence;
 import io.outboxcdc.pipeline.postgres.Sql;
-import io.outboxcdc.pipeline.postgres.slot.Lsn;
 import io.outboxcdc.sql.internal.task.Jdbc.RowMapper;
+import io.outboxcdc.sql.internal.task.Lsn;
 import io.outboxcdc.sql.internal.task.OffsetKey;
 
 import java.sql.Connection;

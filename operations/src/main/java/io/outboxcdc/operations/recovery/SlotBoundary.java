@@ -4,8 +4,8 @@ import io.outboxcdc.delivery.table.MappedTable;
 import io.outboxcdc.delivery.table.Transactions;
 import io.outboxcdc.operations.replay.ReplayQueue;
 import io.outboxcdc.pipeline.model.ColumnRole;
-import io.outboxcdc.pipeline.model.TableId;
 import io.outboxcdc.pipeline.postgres.Sql;
+import io.outboxcdc.sql.TableName;
 import io.outboxcdc.sql.internal.task.Jdbc;
 import io.outboxcdc.sql.internal.task.ReplicationMessage;
 import io.outboxcdc.sql.internal.task.ReplicationMessage.Relation;
@@ -63,7 +63,7 @@ public final class SlotBoundary {
                     JOIN (SELECT target, id, count(*) AS inserts, array_agg(xact) AS xacts FROM slot_insert GROUP BY target, id) AS slot USING (target, id)
                 ) AS matched WHERE n <= inserts))""";
 
-    private record Insert(TableId table, String id, String transaction) {}
+    private record Insert(TableName table, String id, String transaction) {}
 
     private final Connection connection;
     private final List<MappedTable> tables;
@@ -117,7 +117,7 @@ public final class SlotBoundary {
 
     private void add(ReplicationMessage insert, Relation relation, String transaction) throws SQLException {
         for (MappedTable table : tables) {
-            if (table.id().equals(new TableId(relation.schema(), relation.table()))) {
+            if (table.id().equals(new TableName(relation.schema(), relation.table()))) {
                 ByteBuffer id = insert.insertedRow(relation)
                         .get(table.column(ColumnRole.ID).name());
                 if (id == null) {

@@ -19,13 +19,12 @@ import io.outboxcdc.operations.slot.SlotDatabase;
 import io.outboxcdc.operations.slot.SlotOperation;
 import io.outboxcdc.operations.slot.SlotPreconditions;
 import io.outboxcdc.pipeline.connect.offset.Gap;
-import io.outboxcdc.pipeline.model.TableId;
 import io.outboxcdc.pipeline.operation.OperationException;
 import io.outboxcdc.pipeline.postgres.DatabaseAddress;
 import io.outboxcdc.pipeline.postgres.Sql;
 import io.outboxcdc.pipeline.postgres.SqlErrors;
 import io.outboxcdc.pipeline.postgres.catalog.ReplicationSlot;
-import io.outboxcdc.pipeline.postgres.slot.Lsn;
+import io.outboxcdc.sql.TableName;
 
 import java.sql.Connection;
 import java.sql.SQLException;
@@ -151,7 +150,7 @@ public record SlotChange(
 
     /** Whether Debezium Server reads the slot, so that advice about Kafka does not apply. */
     public boolean usesDebeziumServer() throws SQLException {
-        for (TableId outbox : outboxes()) {
+        for (TableName outbox : outboxes()) {
             if (Sql.exists(connection, Sql.related(outbox, "server_offset"), "offset_val")) {
                 return true;
             }
@@ -159,7 +158,7 @@ public record SlotChange(
         return false;
     }
 
-    private List<TableId> outboxes() throws SQLException {
+    private List<TableName> outboxes() throws SQLException {
         return tables.named().isEmpty() ? tables.routed(connection) : MappedTable.ids(tables.selected(connection));
     }
 
@@ -179,7 +178,9 @@ public record SlotChange(
         Optional<ReplicationSlot> current = database.read(Optional.empty()).slot();
         Optional<Connector> reader = connector.get();
         if (reader.isPresent()
-                && Gap.between(current.flatMap(Lsn::confirmed), reader.get().offset())
+                && Gap.between(
+                                current.flatMap(ReplicationSlot::confirmed),
+                                reader.get().offset())
                         .isPresent()) {
             throw new OperationException(
                     "Connector " + reader.get().name() + " ran during the recovery and stored a stale offset. "

@@ -6,9 +6,9 @@ import io.outboxcdc.operations.recovery.selection.SlotRows;
 import io.outboxcdc.operations.replay.ReplayQueue;
 import io.outboxcdc.operations.slot.OtherChanges;
 import io.outboxcdc.pipeline.model.ColumnRole;
-import io.outboxcdc.pipeline.model.TableId;
 import io.outboxcdc.pipeline.postgres.Sql;
-import io.outboxcdc.pipeline.postgres.slot.Lsn;
+import io.outboxcdc.sql.TableName;
+import io.outboxcdc.sql.internal.task.Lsn;
 
 import java.nio.ByteBuffer;
 import java.sql.Connection;
@@ -26,7 +26,7 @@ final class SlotContents implements SlotStream.Listener {
     private final List<MappedTable> tables;
     private final SlotRows rows;
     private final Optional<OtherChanges> others;
-    private final Map<TableId, Optional<MappedTable>> outboxes = new HashMap<>();
+    private final Map<TableName, Optional<MappedTable>> outboxes = new HashMap<>();
     private boolean otherChanges;
 
     SlotContents(MissingEvents missing) throws SQLException {
@@ -59,7 +59,7 @@ final class SlotContents implements SlotStream.Listener {
     }
 
     @Override
-    public void inserted(TableId table, Map<String, ByteBuffer> row, long transaction) throws SQLException {
+    public void inserted(TableName table, Map<String, ByteBuffer> row, long transaction) throws SQLException {
         Optional<MappedTable> outbox = outboxOf(table);
         ByteBuffer id =
                 outbox.map(each -> row.get(each.column(ColumnRole.ID).name())).orElse(null);
@@ -71,7 +71,7 @@ final class SlotContents implements SlotStream.Listener {
     }
 
     @Override
-    public void updatedOrDeleted(TableId table) throws SQLException {
+    public void updatedOrDeleted(TableName table) throws SQLException {
         otherChanges |= outboxOf(table).isEmpty() && isCaptured(table);
     }
 
@@ -80,12 +80,12 @@ final class SlotContents implements SlotStream.Listener {
         otherChanges |= others.filter(each -> each.capturesMessage(prefix)).isPresent();
     }
 
-    private boolean isCaptured(TableId table) {
+    private boolean isCaptured(TableName table) {
         return others.filter(each -> each.captures(table)).isPresent();
     }
 
     /** The outbox that a changed table belongs to. Without {@code publish_via_partition_root}, a change names the partition. */
-    private Optional<MappedTable> outboxOf(TableId table) throws SQLException {
+    private Optional<MappedTable> outboxOf(TableName table) throws SQLException {
         Optional<MappedTable> known = outboxes.get(table);
         if (known != null) {
             return known;
@@ -95,7 +95,7 @@ final class SlotContents implements SlotStream.Listener {
                 "SELECT relid::text FROM pg_partition_ancestors("
                         + "(SELECT c.oid FROM pg_class c JOIN pg_namespace n ON n.oid = relnamespace WHERE nspname = ? AND relname = ?))",
                 table.schema(),
-                table.name());
+                table.table());
         Optional<MappedTable> found = tables.stream()
                 .filter(each -> each.id().equals(table) || ancestors.contains(each.name()))
                 .findFirst();

@@ -8,10 +8,10 @@ import io.outboxcdc.operations.slot.RecoverySession;
 import io.outboxcdc.pipeline.Words;
 import io.outboxcdc.pipeline.model.ColumnRole;
 import io.outboxcdc.pipeline.model.Pipeline;
-import io.outboxcdc.pipeline.model.TableId;
 import io.outboxcdc.pipeline.postgres.DatabaseAddress;
 import io.outboxcdc.pipeline.postgres.Sql;
 import io.outboxcdc.pipeline.postgres.catalog.ReplicationSlot;
+import io.outboxcdc.sql.TableName;
 import io.outboxcdc.sql.internal.task.ReplicationMessage;
 import io.outboxcdc.sql.internal.task.ReplicationMessage.Kind;
 import io.outboxcdc.sql.internal.task.ReplicationMessage.Relation;
@@ -67,7 +67,7 @@ final class SlotCopy implements AutoCloseable {
     private final List<MappedTable> tables;
     private final Map<Integer, Relation> relations = new HashMap<>();
     private final List<Event> batch = new ArrayList<>();
-    private Optional<TableId> otherTable = Optional.empty();
+    private Optional<TableName> otherTable = Optional.empty();
     private long committed;
     private long messages;
 
@@ -98,7 +98,7 @@ final class SlotCopy implements AutoCloseable {
     }
 
     void readToEnd() throws SQLException {
-        String publication = TableId.quote(pipeline.publication().orElseThrow());
+        String publication = TableName.quote(pipeline.publication().orElseThrow());
         // The driver fetches in portions only within a transaction.
         session.setAutoCommit(false);
         do {
@@ -119,7 +119,7 @@ final class SlotCopy implements AutoCloseable {
     /** What a replay could not restore of all that was read. It looks up every row again, since any may have been deleted. */
     Optional<String> loss() throws SQLException {
         if (otherTable.isPresent()) {
-            return Optional.of("it holds changes of " + otherTable.get() + ", which cannot be replayed");
+            return Optional.of("it holds changes of " + otherTable.get().unquoted() + ", which cannot be replayed");
         }
         Sql.execute(session, "ANALYZE pg_temp.slot_event");
         for (MappedTable table : tables) {
@@ -133,7 +133,7 @@ final class SlotCopy implements AutoCloseable {
             long deleted = Sql.number(session, absent.toString(), tables.indexOf(table), slot);
             if (deleted > 0) {
                 return Optional.of("it holds the last copy of " + Words.count(deleted, "event") + " deleted from "
-                        + table.id() + " before delivery");
+                        + table.id().unquoted() + " before delivery");
             }
         }
         return Optional.empty();
@@ -151,7 +151,7 @@ final class SlotCopy implements AutoCloseable {
 
     private void takeChange(ReplicationMessage change) throws SQLException {
         Relation relation = Objects.requireNonNull(relations.get(change.relationId()));
-        TableId table = new TableId(relation.schema(), relation.table());
+        TableName table = new TableName(relation.schema(), relation.table());
         int target = MappedTable.ids(tables).indexOf(table);
         if (target < 0) {
             if (otherTable.isEmpty() && new OtherChanges(pipeline).captures(table)) {

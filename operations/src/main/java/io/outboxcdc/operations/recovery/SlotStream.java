@@ -2,10 +2,10 @@ package io.outboxcdc.operations.recovery;
 
 import io.outboxcdc.operations.slot.RecoverySession;
 import io.outboxcdc.operations.slot.SlotDatabase;
-import io.outboxcdc.pipeline.model.TableId;
 import io.outboxcdc.pipeline.postgres.DatabaseAddress;
 import io.outboxcdc.pipeline.postgres.Sql;
-import io.outboxcdc.pipeline.postgres.slot.Lsn;
+import io.outboxcdc.sql.TableName;
+import io.outboxcdc.sql.internal.task.Lsn;
 import io.outboxcdc.sql.internal.task.ReplicationMessage;
 import io.outboxcdc.sql.internal.task.ReplicationMessage.Kind;
 import io.outboxcdc.sql.internal.task.ReplicationMessage.Relation;
@@ -33,9 +33,9 @@ final class SlotStream implements AutoCloseable {
     /** Receives committed changes in commit order. */
     interface Listener {
         /** The row maps column names to values in text form, and omits NULLs. */
-        void inserted(TableId table, Map<String, ByteBuffer> row, long transaction) throws SQLException;
+        void inserted(TableName table, Map<String, ByteBuffer> row, long transaction) throws SQLException;
 
-        void updatedOrDeleted(TableId table) throws SQLException;
+        void updatedOrDeleted(TableName table) throws SQLException;
 
         void message(String prefix);
     }
@@ -60,7 +60,7 @@ final class SlotStream implements AutoCloseable {
             throws SQLException {
         Connection replication = RecoverySession.openReplication(address, SILENCE);
         try {
-            String start = ReplicationMessage.startCommand(TableId.quote(slot), TableId.quote(publication), true);
+            String start = ReplicationMessage.startCommand(TableName.quote(slot), TableName.quote(publication), true);
             return new SlotStream(
                     replication,
                     control,
@@ -142,9 +142,9 @@ final class SlotStream implements AutoCloseable {
         return new ReplicationMessage(message);
     }
 
-    private TableId table(ReplicationMessage change) {
+    private TableName table(ReplicationMessage change) {
         Relation relation = relation(change);
-        return new TableId(relation.schema(), relation.table());
+        return new TableName(relation.schema(), relation.table());
     }
 
     private Relation relation(ReplicationMessage change) {

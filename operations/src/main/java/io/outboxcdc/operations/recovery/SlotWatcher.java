@@ -10,9 +10,9 @@ import io.outboxcdc.pipeline.connect.ReportedState;
 import io.outboxcdc.pipeline.operation.ProgressLog;
 import io.outboxcdc.pipeline.postgres.Sql;
 import io.outboxcdc.pipeline.postgres.catalog.ReplicationSlot;
-import io.outboxcdc.pipeline.postgres.slot.Lsn;
 import io.outboxcdc.sql.internal.Backoff;
 import io.outboxcdc.sql.internal.task.ListPosition;
+import io.outboxcdc.sql.internal.task.Lsn;
 
 import java.sql.Connection;
 import java.sql.SQLException;

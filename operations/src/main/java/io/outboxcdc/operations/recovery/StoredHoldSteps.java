@@ -1,9 +1,9 @@
 package io.outboxcdc.operations.recovery;
 
 import io.outboxcdc.operations.slot.SlotRegistry;
-import io.outboxcdc.pipeline.model.TableId;
 import io.outboxcdc.pipeline.postgres.Sql;
 import io.outboxcdc.pipeline.postgres.table.HoldTables;
+import io.outboxcdc.sql.TableName;
 import io.outboxcdc.sql.internal.task.HoldPosition;
 
 import java.sql.Connection;
@@ -38,7 +38,7 @@ final class StoredHoldSteps {
             return false;
         }
         try (Connection connection = target.address().connect()) {
-            for (TableId outbox : tables(connection, target).outboxes()) {
+            for (TableName outbox : tables(connection, target).outboxes()) {
                 String intact =
                         INTACT.formatted(Sql.related(outbox, "hold_reader").sql());
                 if (Sql.hasRows(connection, intact, target.slot(), position.version(), position.step())) {
@@ -65,11 +65,11 @@ final class StoredHoldSteps {
      * Replaying those would duplicate their dead letters.
      */
     static void commit(Connection connection, RecoveryTarget target) throws SQLException {
-        List<TableId> outboxes = target.scope().tables().routed(connection);
+        List<TableName> outboxes = target.scope().tables().routed(connection);
         Optional<HoldPosition> position = HoldPosition.of(target.connector().offset());
         if (position.filter(stored -> stored.version() > 0).isPresent()
                 && !SlotRegistry.of(connection, target.slot(), outboxes).lostByKafka()) {
-            for (TableId outbox : HoldTables.of(connection, outboxes, false).outboxes()) {
+            for (TableName outbox : HoldTables.of(connection, outboxes, false).outboxes()) {
                 Sql.execute(
                         connection,
                         COMMIT.formatted(

@@ -1,8 +1,8 @@
 package io.outboxcdc.operations.redrive;
 
-import io.outboxcdc.pipeline.model.TableId;
 import io.outboxcdc.pipeline.postgres.Sql;
 import io.outboxcdc.pipeline.postgres.table.HoldTables;
+import io.outboxcdc.sql.TableName;
 
 import java.sql.SQLException;
 import java.util.Set;
@@ -67,7 +67,7 @@ record HeldLetters(LetterSource source, HoldTables holds) {
      */
     Set<String> holdingSlots() throws SQLException {
         Set<String> slots = new TreeSet<>();
-        for (TableId outbox : holds.outboxes()) {
+        for (TableName outbox : holds.outboxes()) {
             Sql.texts(
                             source.connection(),
                             HOLDING_SLOTS.formatted(
@@ -80,7 +80,7 @@ record HeldLetters(LetterSource source, HoldTables holds) {
 
     /** Tells the publishers that these dead letters are resolved. {@code events} is a query for {@code (target, event)}. */
     void resolve(String state, String events) throws SQLException {
-        for (TableId outbox : holds.outboxes()) {
+        for (TableName outbox : holds.outboxes()) {
             String waiting = Sql.related(outbox, "waiting").sql();
             String decided = state.equals("redriven")
                     ? CHANGED.formatted(waiting, events)

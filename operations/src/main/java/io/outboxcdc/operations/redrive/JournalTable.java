@@ -2,9 +2,9 @@ package io.outboxcdc.operations.redrive;
 
 import io.outboxcdc.operations.replay.SideTable;
 import io.outboxcdc.pipeline.deadletter.DeadLetterJournal;
-import io.outboxcdc.pipeline.model.TableId;
 import io.outboxcdc.pipeline.operation.OperationException;
 import io.outboxcdc.pipeline.postgres.Sql;
+import io.outboxcdc.sql.TableName;
 
 import java.sql.SQLException;
 
@@ -35,14 +35,14 @@ final class JournalTable {
 
     private JournalTable() {}
 
-    static TableId ensure(LetterSource source, TableId outbox) throws SQLException {
+    static TableName ensure(LetterSource source, TableName outbox) throws SQLException {
         DeadLetterJournal journal = DeadLetterJournal.of(source.connection(), outbox);
-        TableId table = journal.table();
+        TableName table = journal.table();
         if (!journal.exists()) {
             SideTable.create(source.connection(), CREATE.replace(":journal", table.sql()), table, outbox);
             if (source.outbox().routed(source.connection()).contains(table)) {
                 throw new OperationException(
-                        "Resolved letters are recorded in " + table
+                        "Resolved letters are recorded in " + table.unquoted()
                                 + ", which the connector would route as an outbox. Narrow its table.include.list. Nothing was changed.");
             }
         }
@@ -50,7 +50,7 @@ final class JournalTable {
     }
 
     /** Lets the connector recognize redriven events, whose rejection must not count toward {@code max.consecutive.rejections}. */
-    static void shareIds(LetterSource source, TableId outbox, TableId journal) throws SQLException {
+    static void shareIds(LetterSource source, TableName outbox, TableName journal) throws SQLException {
         Object[] values = {
             journal.sql(),
             Sql.related(outbox, "keep_rows").sql() + "(text[])",

@@ -8,9 +8,9 @@ import io.outboxcdc.delivery.verify.KafkaTopicLog;
 import io.outboxcdc.pipeline.Words;
 import io.outboxcdc.pipeline.deadletter.DeadLetterReader;
 import io.outboxcdc.pipeline.kafka.TopicScanner;
-import io.outboxcdc.pipeline.model.TableId;
 import io.outboxcdc.pipeline.operation.ProgressLog;
 import io.outboxcdc.pipeline.postgres.Sql;
+import io.outboxcdc.sql.TableName;
 
 import java.sql.Connection;
 import java.sql.PreparedStatement;
@@ -28,7 +28,7 @@ public record LetterSource(
         EventTopics topics,
         ProgressLog progress) {
 
-    public List<TableId> tableIds() {
+    public List<TableName> tableIds() {
         return MappedTable.ids(tables);
     }
 
@@ -39,7 +39,7 @@ public record LetterSource(
         DeadLetterReader reader = new DeadLetterReader(kafka);
         // The dead letter of a logical message is assigned to the first outbox, so use the default table if the
         // pipeline has none.
-        List<TableId> outboxes = tables.isEmpty() ? List.of(OutboxTables.DEFAULT_TABLE) : tableIds();
+        List<TableName> outboxes = tables.isEmpty() ? List.of(TableName.OUTBOX) : tableIds();
         reader.scan(connection, outboxes, topics.deadLetters(), includeResolved, batch -> {
             batches.accept(batch);
             progress.say(Words.count(read.addAndGet(batch.size()), "dead letter") + " read");
@@ -49,7 +49,7 @@ public record LetterSource(
 
     /** Describes what was searched. It is shown with an empty result, whose cause may be a wrong table or topic. */
     public String scope() {
-        String outboxes = tableIds().stream().map(TableId::toString).collect(Collectors.joining(", ", "of ", " "));
+        String outboxes = tableIds().stream().map(TableName::unquoted).collect(Collectors.joining(", ", "of ", " "));
         return (tables.isEmpty() ? "" : outboxes) + "in " + String.join(", ", topics.deadLetters());
     }
 

@@ -2,8 +2,8 @@ package io.outboxcdc.operations.redrive;
 
 import io.outboxcdc.pipeline.model.Pipeline;
 import io.outboxcdc.pipeline.model.Shard;
-import io.outboxcdc.pipeline.model.TableId;
 import io.outboxcdc.pipeline.postgres.Sql;
+import io.outboxcdc.sql.TableName;
 
 import java.sql.SQLException;
 import java.util.List;
@@ -28,7 +28,7 @@ record OtherPipelines(LetterSource source) {
     Set<String> slots() throws SQLException {
         Set<String> slots = new TreeSet<>();
         HeldLetters.of(source).holdingSlots().forEach(slot -> slots.add(base(slot)));
-        for (TableId outbox : source.tableIds()) {
+        for (TableName outbox : source.tableIds()) {
             registered(outbox).forEach(slot -> slots.add(base(slot)));
             keeping(outbox).forEach(slot -> slots.add(base(slot)));
         }
@@ -38,7 +38,7 @@ record OtherPipelines(LetterSource source) {
     }
 
     /** The slots that need a selected row, and for which retention would not wait after that row is reinserted. */
-    List<String> unregistered(TableId outbox) throws SQLException {
+    List<String> unregistered(TableName outbox) throws SQLException {
         List<String> registered = registered(outbox);
         Set<String> others = slots();
         return keeping(outbox).stream()
@@ -46,15 +46,15 @@ record OtherPipelines(LetterSource source) {
                 .toList();
     }
 
-    private List<String> registered(TableId outbox) throws SQLException {
+    private List<String> registered(TableName outbox) throws SQLException {
         return read("SELECT slot_name FROM %s", Sql.related(outbox, "slot"), "registered_lsn");
     }
 
-    private List<String> keeping(TableId outbox) throws SQLException {
+    private List<String> keeping(TableName outbox) throws SQLException {
         return read(KEEPING, Sql.related(outbox, "kept_row"), "kept_for");
     }
 
-    private List<String> read(String query, TableId table, String column) throws SQLException {
+    private List<String> read(String query, TableName table, String column) throws SQLException {
         return Sql.exists(source.connection(), table, column)
                         && Sql.isTrue(source.connection(), "SELECT has_table_privilege(?, 'SELECT')", table.sql())
                 ? Sql.texts(source.connection(), query.formatted(table.sql()))

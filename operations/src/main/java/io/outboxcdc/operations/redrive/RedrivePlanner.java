@@ -8,9 +8,9 @@ import io.outboxcdc.operations.replay.RowOrder;
 import io.outboxcdc.pipeline.deadletter.DeadLetter;
 import io.outboxcdc.pipeline.deadletter.DeadLetterJournal;
 import io.outboxcdc.pipeline.model.ColumnRole;
-import io.outboxcdc.pipeline.model.TableId;
 import io.outboxcdc.pipeline.postgres.Sql;
 import io.outboxcdc.pipeline.postgres.catalog.CatalogReader;
+import io.outboxcdc.sql.TableName;
 
 import java.sql.SQLException;
 import java.util.HashSet;
@@ -204,7 +204,7 @@ record RedrivePlanner(LetterSource source, RedriveOptions options) {
     /** A deleted row whose dead letter is incomplete can be rebuilt from the copy that its publisher stored. */
     private void useKeptCopies() throws SQLException {
         for (MappedTable table : source.tables()) {
-            TableId copies = Sql.related(table.id(), "kept_copy");
+            TableName copies = Sql.related(table.id(), "kept_copy");
             if (options.rebuild() && new CatalogReader(source.connection()).isReadable(copies)) {
                 source.execute(USE_COPIES.formatted(copies.sql()), target(table));
             }

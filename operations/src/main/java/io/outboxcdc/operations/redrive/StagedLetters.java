@@ -5,10 +5,10 @@ import io.outboxcdc.pipeline.deadletter.DeadLetterReader;
 import io.outboxcdc.pipeline.deadletter.KeptRows;
 import io.outboxcdc.pipeline.kafka.RecordText;
 import io.outboxcdc.pipeline.model.ColumnRole;
-import io.outboxcdc.pipeline.model.TableId;
 import io.outboxcdc.pipeline.operation.OperationException;
 import io.outboxcdc.pipeline.postgres.AdvisoryLock;
 import io.outboxcdc.pipeline.postgres.Sql;
+import io.outboxcdc.sql.TableName;
 import org.apache.kafka.clients.consumer.ConsumerRecord;
 
 import java.sql.SQLException;
@@ -47,7 +47,7 @@ public final class StagedLetters {
     }
 
     private final LetterSource source;
-    private final List<TableId> journals = new ArrayList<>();
+    private final List<TableName> journals = new ArrayList<>();
     private final Map<String, KeptRows> keptByTarget = new HashMap<>();
     private final Map<String, List<String>> unregisteredByTarget = new HashMap<>();
 
@@ -109,8 +109,8 @@ public final class StagedLetters {
     /** Adds all staged letters to the journals, unselected ones too, because readers rely on a journal having no gaps. */
     void journal() throws SQLException {
         for (String target : Sql.texts(source.connection(), "SELECT DISTINCT target FROM letter")) {
-            TableId outbox = source.tableIds().get(Integer.parseInt(target));
-            TableId journal = JournalTable.ensure(source, outbox);
+            TableName outbox = source.tableIds().get(Integer.parseInt(target));
+            TableName journal = JournalTable.ensure(source, outbox);
             source.execute(
                     "INSERT INTO %1$s (%2$s) SELECT %2$s FROM letter WHERE target = %3$s ON CONFLICT DO NOTHING; ANALYZE %1$s"
                             .formatted(journal.sql(), COLUMNS, target));
@@ -131,7 +131,7 @@ public final class StagedLetters {
     /** Resolves the letters of the events that a query for {@code (target, event)} returns. */
     void resolve(String state, String events) throws SQLException {
         HeldLetters.of(source).resolve(state, events);
-        for (TableId journal : journals) {
+        for (TableName journal : journals) {
             source.execute(RESOLVE.formatted(journal.sql(), events), state);
         }
         for (Map.Entry<String, KeptRows> kept : keptByTarget.entrySet()) {

@@ -13,10 +13,10 @@ import io.outboxcdc.pipeline.deadletter.DeadLetterReader;
 import io.outboxcdc.pipeline.kafka.KafkaClients;
 import io.outboxcdc.pipeline.kafka.TopicScanner;
 import io.outboxcdc.pipeline.model.Destination;
-import io.outboxcdc.pipeline.model.TableId;
 import io.outboxcdc.pipeline.postgres.Sql;
 import io.outboxcdc.pipeline.postgres.catalog.ShardReader;
 import io.outboxcdc.pipeline.postgres.table.HoldTables;
+import io.outboxcdc.sql.TableName;
 import io.outboxcdc.sql.internal.task.WalEnd;
 import org.apache.kafka.clients.admin.Config;
 import org.apache.kafka.clients.consumer.ConsumerRecord;
@@ -152,7 +152,7 @@ public final class Arrivals implements AutoCloseable {
     }
 
     /** Passes the outboxes' unresolved dead letters to {@code batches}. Returns false if Kafka could not be read. */
-    boolean unresolvedLetters(List<TableId> outboxes, TopicScanner.Batches<DeadLetterReader.Entry> batches)
+    boolean unresolvedLetters(List<TableName> outboxes, TopicScanner.Batches<DeadLetterReader.Entry> batches)
             throws SQLException {
         return read(kafka -> {
                     new DeadLetterReader(kafka).scan(connection, outboxes, topics.deadLetters(), false, batches);

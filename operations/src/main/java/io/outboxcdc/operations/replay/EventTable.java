@@ -2,10 +2,10 @@ package io.outboxcdc.operations.replay;
 
 import io.outboxcdc.delivery.table.MappedTable;
 import io.outboxcdc.pipeline.model.ColumnRole;
-import io.outboxcdc.pipeline.model.TableId;
 import io.outboxcdc.pipeline.postgres.Sql;
 import io.outboxcdc.pipeline.postgres.catalog.CatalogReader;
 import io.outboxcdc.pipeline.postgres.catalog.CatalogTable.Column;
+import io.outboxcdc.sql.TableName;
 
 import java.sql.Connection;
 import java.sql.SQLException;
@@ -46,7 +46,7 @@ public record EventTable(MappedTable outbox, String name, boolean detached, bool
         List<EventTable> tables = new ArrayList<>();
         for (MappedTable outbox : outboxes) {
             tables.add(new EventTable(outbox, outbox.id().sql(), false, false));
-            TableId partitions = Sql.related(outbox.id(), "partition");
+            TableName partitions = Sql.related(outbox.id(), "partition");
             if (Sql.exists(connection, partitions, "sealed_lsn")) {
                 tables.addAll(Sql.list(
                         connection,
@@ -143,7 +143,7 @@ public record EventTable(MappedTable outbox, String name, boolean detached, bool
             values.put(
                     column.name(),
                     own.contains(column.name())
-                            ? TableId.quote(column.name())
+                            ? TableName.quote(column.name())
                             : added(connection, column.name(), surplus));
         }
         if (outbox.isRelayed()) {

@@ -5,12 +5,12 @@ import io.outboxcdc.delivery.table.OutboxTables;
 import io.outboxcdc.pipeline.Words;
 import io.outboxcdc.pipeline.deadletter.DeadLetterReader;
 import io.outboxcdc.pipeline.deadletter.KeptRows;
-import io.outboxcdc.pipeline.model.TableId;
 import io.outboxcdc.pipeline.operation.OperationException;
 import io.outboxcdc.pipeline.postgres.AdvisoryLock;
 import io.outboxcdc.pipeline.postgres.Sql;
 import io.outboxcdc.pipeline.postgres.catalog.ShardReader;
 import io.outboxcdc.pipeline.postgres.table.HoldTables;
+import io.outboxcdc.sql.TableName;
 
 import java.sql.Connection;
 import java.sql.SQLException;
@@ -179,11 +179,11 @@ public record Replay(Connection connection, OutboxTables outbox, List<MappedTabl
      */
     private void listUnresolved(Arrivals arrivals) throws SQLException {
         Sql.execute(connection, "CREATE TEMPORARY TABLE unresolved (target int, id text)");
-        List<TableId> names = MappedTable.ids(tables);
+        List<TableName> names = MappedTable.ids(tables);
         boolean kafkaWasRead = arrivals.unresolvedLetters(names, letters -> addUnresolved(names, letters));
         if (!kafkaWasRead) {
             // Fall back on the rows that retention keeps for dead letters.
-            for (TableId table : names) {
+            for (TableName table : names) {
                 Optional<KeptRows> kept = KeptRows.of(connection, table, outbox.connector());
                 if (kept.isPresent()) {
                     String query = "SELECT ?, event_id FROM " + kept.get().table();
@@ -194,7 +194,7 @@ public record Replay(Connection connection, OutboxTables outbox, List<MappedTabl
         Sql.execute(connection, "ANALYZE unresolved");
     }
 
-    private void addUnresolved(List<TableId> names, List<DeadLetterReader.Entry> letters) throws SQLException {
+    private void addUnresolved(List<TableName> names, List<DeadLetterReader.Entry> letters) throws SQLException {
         Sql.execute(
                 connection,
                 "INSERT INTO unresolved SELECT * FROM unnest(?::int[], ?::text[])",

@@ -3,10 +3,10 @@ package io.outboxcdc.operations.replay;
 import io.outboxcdc.delivery.table.MappedTable;
 import io.outboxcdc.delivery.table.ReplayCount;
 import io.outboxcdc.pipeline.model.ColumnRole;
-import io.outboxcdc.pipeline.model.TableId;
 import io.outboxcdc.pipeline.postgres.Sql;
 import io.outboxcdc.pipeline.postgres.catalog.CatalogReader;
 import io.outboxcdc.pipeline.postgres.catalog.CatalogTable;
+import io.outboxcdc.sql.TableName;
 
 import java.sql.Connection;
 import java.sql.SQLException;
@@ -63,7 +63,7 @@ public record RowOrder(
                 SELECT unnest(ARRAY[registered_at, first_registered_at]) FROM %s)) || '::timestamptz[]'""";
 
     static String registrations(Connection connection, MappedTable table) throws SQLException {
-        TableId registry = Sql.related(table.id(), "slot");
+        TableName registry = Sql.related(table.id(), "slot");
         return Sql.exists(connection, registry, "registered_lsn") && new CatalogReader(connection).isReadable(registry)
                 ? Sql.text(connection, REGISTRATIONS.formatted(registry.sql()))
                 : NO_REGISTRATIONS;
@@ -79,7 +79,7 @@ public record RowOrder(
                 committed(first, written()),
                 written(),
                 inserts.isNumbered()
-                        ? TableId.quote(inserts.column())
+                        ? TableName.quote(inserts.column())
                         : serial(table.sql(ColumnRole.ID), xact(), written()),
                 nth(),
                 "ctid, ctid",

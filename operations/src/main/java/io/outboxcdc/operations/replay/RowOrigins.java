@@ -3,9 +3,9 @@ package io.outboxcdc.operations.replay;
 import io.outboxcdc.delivery.table.MappedTable;
 import io.outboxcdc.delivery.table.OutboxTables;
 import io.outboxcdc.pipeline.deadletter.DeadLetterJournal;
-import io.outboxcdc.pipeline.model.TableId;
 import io.outboxcdc.pipeline.postgres.Sql;
 import io.outboxcdc.pipeline.postgres.SqlErrors;
+import io.outboxcdc.sql.TableName;
 
 import java.sql.Connection;
 import java.sql.SQLException;
@@ -19,7 +19,7 @@ import java.util.stream.Collectors;
  * The table {@code <outbox>_origin}. Reinserting a row replaces its transaction, command number and physical position, and even a
  * deletion that is rolled back overwrites the command number. This table keeps the values by which the row was first ordered.
  */
-public record RowOrigins(TableId table) {
+public record RowOrigins(TableName table) {
     private static final String CREATE = Sql.script("runtime/row_origin.sql");
     private static final String COLUMNS = "first_xact, written, nth, first_place";
 
@@ -42,7 +42,7 @@ public record RowOrigins(TableId table) {
 
     /** The outbox's origin table; empty before the first repair, or if the role may not write it. */
     static Optional<RowOrigins> of(Connection connection, MappedTable outbox) throws SQLException {
-        TableId table = name(outbox);
+        TableName table = name(outbox);
         return Sql.exists(connection, table, "first_xact")
                         && Sql.isTrue(connection, "SELECT has_table_privilege(?, 'UPDATE')", table.sql())
                 ? Optional.of(new RowOrigins(table))
@@ -71,8 +71,9 @@ public record RowOrigins(TableId table) {
             } catch (SQLException e) {
                 connection.rollback();
                 if (of(connection, outbox).isEmpty()) {
-                    progress.accept("warning: cannot record the events' positions in " + name(outbox)
-                            + ", so a later replay may reorder them: " + SqlErrors.firstLine(e));
+                    progress.accept("warning: cannot record the events' positions in "
+                            + name(outbox).unquoted() + ", so a later replay may reorder them: "
+                            + SqlErrors.firstLine(e));
                 }
             }
         }
@@ -126,7 +127,7 @@ public record RowOrigins(TableId table) {
         }
     }
 
-    private static TableId name(MappedTable outbox) {
+    private static TableName name(MappedTable outbox) {
         return DeadLetterJournal.beside(outbox.id(), "_origin");
     }
 }

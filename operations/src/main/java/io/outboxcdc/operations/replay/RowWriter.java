@@ -1,9 +1,9 @@
 package io.outboxcdc.operations.replay;
 
 import io.outboxcdc.delivery.table.MappedTable;
-import io.outboxcdc.pipeline.model.TableId;
 import io.outboxcdc.pipeline.postgres.Sql;
 import io.outboxcdc.pipeline.postgres.catalog.CatalogTable.Column;
+import io.outboxcdc.sql.TableName;
 
 import java.sql.Connection;
 import java.sql.SQLException;
@@ -135,7 +135,7 @@ record RowWriter(MappedTable outbox, int target, String queue, Optional<RowOrigi
 
     private String insert(String table, String row) {
         String values = EventTable.preserved(outbox).stream()
-                .map(column -> (EventTable.isCreatedAt(column) ? row : "fields") + "." + TableId.quote(column.name()))
+                .map(column -> (EventTable.isCreatedAt(column) ? row : "fields") + "." + TableName.quote(column.name()))
                 .collect(Collectors.joining(", "));
         return "INSERT INTO %s (%s) OVERRIDING SYSTEM VALUE SELECT %s".formatted(table, names(), values);
     }
@@ -147,7 +147,7 @@ record RowWriter(MappedTable outbox, int target, String queue, Optional<RowOrigi
     private String names() {
         return EventTable.preserved(outbox).stream()
                 .map(Column::name)
-                .map(TableId::quote)
+                .map(TableName::quote)
                 .collect(Collectors.joining(", "));
     }
 }

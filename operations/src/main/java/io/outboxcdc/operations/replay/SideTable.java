@@ -1,8 +1,8 @@
 package io.outboxcdc.operations.replay;
 
 import io.outboxcdc.delivery.table.OutboxTables;
-import io.outboxcdc.pipeline.model.TableId;
 import io.outboxcdc.pipeline.postgres.Sql;
+import io.outboxcdc.sql.TableName;
 
 import java.sql.Connection;
 import java.sql.SQLException;
@@ -27,25 +27,26 @@ public final class SideTable {
 
     private SideTable() {}
 
-    public static void create(Connection connection, String script, TableId table, TableId outbox) throws SQLException {
+    public static void create(Connection connection, String script, TableName table, TableName outbox)
+            throws SQLException {
         Sql.execute(connection, script);
         adopt(connection, table, outbox);
     }
 
     /** Takes a new table out of any publication of all tables, which would pass its rows to every subscriber. */
-    public static void keepUnpublished(Connection connection, TableId table, OutboxTables captured)
+    public static void keepUnpublished(Connection connection, TableName table, OutboxTables captured)
             throws SQLException {
-        if (Sql.isTrue(connection, PUBLISHED, table.schema(), table.name())) {
+        if (Sql.isTrue(connection, PUBLISHED, table.schema(), table.table())) {
             Sql.execute(connection, "ALTER TABLE " + table.sql() + " SET UNLOGGED");
         }
         if (captured.routed(connection).contains(table)) {
             throw new SQLException(
-                    "the connector would route " + table + " as an outbox. Narrow its table.include.list");
+                    "the connector would route " + table.unquoted() + " as an outbox. Narrow its table.include.list");
         }
     }
 
     /** Gives a new table the outbox's owner and readers. */
-    public static void adopt(Connection connection, TableId table, TableId outbox) throws SQLException {
+    public static void adopt(Connection connection, TableName table, TableName outbox) throws SQLException {
         for (String statement : Sql.texts(connection, PRIVILEGES, table.sql(), outbox.sql())) {
             Sql.execute(connection, statement);
         }

@@ -1,7 +1,6 @@
 package io.outboxcdc.operations.schema;
 
 import io.outboxcdc.pipeline.model.Shard;
-import io.outboxcdc.pipeline.model.TableId;
 import io.outboxcdc.pipeline.operation.OperationException;
 import io.outboxcdc.pipeline.postgres.Sql;
 import io.outboxcdc.pipeline.postgres.table.HoldTables;
@@ -44,7 +43,7 @@ public record HoldInstallation(SchemaPlan plan, String login) {
             WHERE needed""";
 
     /** One set of tables serves all outboxes of a connector, so an outbox that has them is preferred. */
-    public static TableId choose(Connection connection, List<TableId> outboxes) throws SQLException {
+    public static TableName choose(Connection connection, List<TableName> outboxes) throws SQLException {
         return HoldTables.of(connection, outboxes, true).outboxes().stream()
                 .findFirst()
                 .orElse(outboxes.get(0));
@@ -58,16 +57,15 @@ public record HoldInstallation(SchemaPlan plan, String login) {
      * @throws IllegalArgumentException if a name is invalid
      */
     public static HoldInstallation plan(
-            Connection connection, TableId outbox, String slot, String login, Optional<String> name)
+            Connection connection, TableName outbox, String slot, String login, Optional<String> name)
             throws SQLException {
         if (!Sql.hasRows(connection, "SELECT FROM pg_roles WHERE rolname = ?", login)) {
             throw new OperationException(
                     "There is no role " + login + ". Create the connector's login, or name it with --login.");
         }
-        TableName table = new TableName(outbox.schema(), outbox.name());
-        Installation installed = new SchemaReader(connection).outbox(table);
+        Installation installed = new SchemaReader(connection).outbox(outbox);
         Optional<String> chosen = name.or(() -> installed.exists() ? Optional.empty() : Optional.of(nameFor(slot)));
-        PipelineNames names = InstalledNames.resolve(connection, chosen, Optional.of(table), Optional.empty());
+        PipelineNames names = InstalledNames.resolve(connection, chosen, Optional.of(outbox), Optional.empty());
         Installation noInbox = new Installation(names.inbox(), Optional.empty(), List.of());
         SchemaPlan plan = installed.exists()
                 ? new SchemaPlan(names, installed, noInbox, List.of(HOLDS), Map.of(), Map.of())

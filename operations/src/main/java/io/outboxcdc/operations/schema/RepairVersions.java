@@ -22,7 +22,7 @@ public record RepairVersions(Connection connection, OutboxTables outbox, Optiona
     public Optional<String> problem() throws SQLException {
         for (MappedTable table : outbox.selectedIfAny(connection)) {
             Optional<String> problem = UpgradeCheck.ofSchema(
-                    connection, table.id().schema(), table.id().name(), UpgradeCheck.Part.REGISTRY);
+                    connection, table.id().schema(), table.id().table(), UpgradeCheck.Part.REGISTRY);
             if (problem.isPresent()) {
                 return Optional.of(problem.get() + ".");
             }

@@ -9,7 +9,6 @@ import io.outboxcdc.pipeline.postgres.DatabaseAddress;
 import io.outboxcdc.pipeline.postgres.Sql;
 import io.outboxcdc.pipeline.postgres.catalog.CatalogReader;
 import io.outboxcdc.pipeline.postgres.catalog.CatalogTable;
-import io.outboxcdc.sql.TableName;
 
 import java.sql.Connection;
 import java.sql.SQLException;
@@ -47,8 +46,8 @@ public final class SchemaCheck {
             connection.setAutoCommit(false);
             Sql.execute(connection, "SET LOCAL lock_timeout = '5s'");
             for (CatalogTable table : new CatalogReader(connection).outboxTables(Pipeline.of(settings))) {
-                TableName name = new TableName(table.id().schema(), table.id().name());
-                compare(new SchemaReader(connection).outbox(name), plugin.get()).ifPresent(findings::add);
+                compare(new SchemaReader(connection).outbox(table.id()), plugin.get())
+                        .ifPresent(findings::add);
             }
             connection.rollback();
         } catch (SQLException | ConnectRestException e) {

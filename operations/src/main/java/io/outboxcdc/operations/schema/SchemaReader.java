@@ -1,6 +1,5 @@
 package io.outboxcdc.operations.schema;
 
-import io.outboxcdc.pipeline.model.TableId;
 import io.outboxcdc.pipeline.postgres.Sql;
 import io.outboxcdc.pipeline.postgres.table.SupportingTables;
 import io.outboxcdc.sql.PipelineNames;
@@ -192,7 +191,7 @@ public record SchemaReader(Connection connection) {
 
     /** The scripts whose tables were dropped. */
     private List<String> scriptsOfDroppedTables(TableName table) throws SQLException {
-        return SupportingTables.missing(connection, new TableId(table.schema(), table.table())).stream()
+        return SupportingTables.missing(connection, table).stream()
                 .map(SupportingTables.Missing::script)
                 .toList();
     }
@@ -210,7 +209,7 @@ public record SchemaReader(Connection connection) {
     }
 
     private boolean has(TableName table, String column) throws SQLException {
-        return Sql.exists(connection, new TableId(table.schema(), table.table()), column);
+        return Sql.exists(connection, table, column);
     }
 
     private Optional<String> source(TableName routine) throws SQLException {

@@ -1,7 +1,7 @@
 package io.outboxcdc.operations.slot;
 
-import io.outboxcdc.pipeline.model.TableId;
 import io.outboxcdc.pipeline.postgres.Sql;
+import io.outboxcdc.sql.TableName;
 import io.outboxcdc.sql.internal.task.StalledReader;
 
 import java.sql.Connection;
@@ -12,7 +12,7 @@ import java.util.List;
  * Drops a stalled slot whose events the outbox still has. One statement records the pending replay and drops the slot, so a killed
  * process leaves both done or neither. If the server crashes in between, retention notices the missing slot by itself.
  */
-public record EmergencyDrop(Connection connection, String slot, List<TableId> outboxes) {
+public record EmergencyDrop(Connection connection, String slot, List<TableName> outboxes) {
 
     /** Not {@code drop}, which says that an operator has taken over from an interrupted recovery. */
     private static final String ACTION = "emergency drop";
@@ -50,7 +50,7 @@ public record EmergencyDrop(Connection connection, String slot, List<TableId> ou
     /** Asks a task to release the slot, and returns whether the slot is gone. It stays unless it is still at {@code confirmed}. */
     public boolean perform(String confirmed) throws SQLException {
         StringBuilder records = new StringBuilder();
-        for (TableId outbox : outboxes) {
+        for (TableName outbox : outboxes) {
             records.append(RECORD.formatted(
                     Sql.related(outbox, "slot").sql(),
                     Sql.related(outbox, "slot_log").sql(),
@@ -65,8 +65,8 @@ public record EmergencyDrop(Connection connection, String slot, List<TableId> ou
 
     /** Whether the slot was dropped in this way, and has not been recovered since. */
     public boolean awaitsRecovery() throws SQLException {
-        for (TableId outbox : SlotRegistry.of(connection, slot, outboxes).outboxes()) {
-            TableId log = Sql.related(outbox, "slot_log");
+        for (TableName outbox : SlotRegistry.of(connection, slot, outboxes).outboxes()) {
+            TableName log = Sql.related(outbox, "slot_log");
             if (Sql.exists(connection, log, "to_lsn")
                     && Sql.hasRows(
                             connection,

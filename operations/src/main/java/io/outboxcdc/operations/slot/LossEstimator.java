@@ -4,8 +4,8 @@ import io.outboxcdc.pipeline.connect.offset.StoredOffset;
 import io.outboxcdc.pipeline.postgres.Sql;
 import io.outboxcdc.pipeline.postgres.SqlErrors;
 import io.outboxcdc.pipeline.postgres.catalog.ReplicationSlot;
-import io.outboxcdc.pipeline.postgres.slot.Lsn;
 import io.outboxcdc.sql.internal.task.Jdbc.RowMapper;
+import io.outboxcdc.sql.internal.task.Lsn;
 
 import java.sql.Connection;
 import java.sql.SQLException;
@@ -120,7 +120,7 @@ public record LossEstimator(Connection connection, String name) {
         Lsn end = operation instanceof SlotOperation.Advance advance
                 ? advance.to()
                 : context.server().end();
-        Lsn confirmed = Lsn.confirmed(slot).orElse(end);
+        Lsn confirmed = slot.confirmed().orElse(end);
         Lsn from =
                 context.delivered().filter(offset -> offset.isAfter(confirmed)).orElse(confirmed);
         if (slot.lost()) {

@@ -1,9 +1,9 @@
 package io.outboxcdc.operations.slot;
 
-import io.outboxcdc.pipeline.model.TableId;
 import io.outboxcdc.pipeline.postgres.Sql;
-import io.outboxcdc.pipeline.postgres.slot.Lsn;
+import io.outboxcdc.sql.TableName;
 import io.outboxcdc.sql.internal.task.ListPosition;
+import io.outboxcdc.sql.internal.task.Lsn;
 import io.outboxcdc.sql.internal.task.OffsetKey;
 
 import java.sql.Connection;
@@ -24,7 +24,7 @@ public record NewSlot(Lsn start, String systemId, long timeline, long createdMic
         String options = failover ? "(SNAPSHOT 'nothing', FAILOVER true)" : "NOEXPORT_SNAPSHOT";
         return Sql.first(
                         replication,
-                        "CREATE_REPLICATION_SLOT " + TableId.quote(name) + " LOGICAL pgoutput " + options,
+                        "CREATE_REPLICATION_SLOT " + TableName.quote(name) + " LOGICAL pgoutput " + options,
                         row -> new NewSlot(
                                 Lsn.parse(row.getString("consistent_point")),
                                 system.getKey(),

@@ -2,8 +2,8 @@ package io.outboxcdc.operations.slot;
 
 import io.outboxcdc.pipeline.Words;
 import io.outboxcdc.pipeline.model.Pipeline;
-import io.outboxcdc.pipeline.model.TableId;
 import io.outboxcdc.pipeline.postgres.Sql;
+import io.outboxcdc.sql.TableName;
 
 import java.sql.Connection;
 import java.sql.SQLException;
@@ -24,16 +24,16 @@ public record OtherChanges(Pipeline pipeline) {
             ORDER BY 1, 2""";
 
     /** Names the other captured tables, if there are any. A signal is a command to the connector, and not data. */
-    public Optional<String> loss(Connection connection, List<TableId> outboxes) throws SQLException {
+    public Optional<String> loss(Connection connection, List<TableName> outboxes) throws SQLException {
         List<String> tables = Sql.list(
                         connection,
                         PUBLISHED,
-                        row -> new TableId(row.getString(1), row.getString(2)),
+                        row -> new TableName(row.getString(1), row.getString(2)),
                         pipeline.publication().orElse(""),
-                        outboxes.stream().map(TableId::toString).toArray(String[]::new))
+                        outboxes.stream().map(TableName::unquoted).toArray(String[]::new))
                 .stream()
                 .filter(this::captures)
-                .map(TableId::toString)
+                .map(TableName::unquoted)
                 .filter(table ->
                         !pipeline.settings().list("signal.data.collection").contains(table))
                 .toList();
@@ -51,9 +51,9 @@ public record OtherChanges(Pipeline pipeline) {
      * Whether the connector captures the table. The heartbeat's table does not count, since the next heartbeat replaces a skipped
      * one.
      */
-    public boolean captures(TableId table) {
+    public boolean captures(TableName table) {
         String writes = "(?is).*\\b(insert\\s+into|update)\\s+(%s\\.)?%s[\\s(].*"
-                .formatted(Pattern.quote(table.schema()), Pattern.quote(table.name()));
+                .formatted(Pattern.quote(table.schema()), Pattern.quote(table.table()));
         return pipeline.excludedBy(table).isEmpty()
                 && !pipeline.settings()
                         .text("heartbeat.action.query")

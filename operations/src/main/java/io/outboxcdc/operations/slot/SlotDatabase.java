@@ -3,14 +3,14 @@ package io.outboxcdc.operations.slot;
 import io.outboxcdc.delivery.table.OutboxTables;
 import io.outboxcdc.delivery.table.UnfinishedList;
 import io.outboxcdc.operations.slot.SlotContext.Server;
-import io.outboxcdc.pipeline.model.TableId;
 import io.outboxcdc.pipeline.postgres.Sql;
 import io.outboxcdc.pipeline.postgres.SqlErrors;
 import io.outboxcdc.pipeline.postgres.catalog.CatalogReader;
 import io.outboxcdc.pipeline.postgres.catalog.ReplicationSlot;
 import io.outboxcdc.pipeline.postgres.slot.ComparisonMark;
-import io.outboxcdc.pipeline.postgres.slot.Lsn;
 import io.outboxcdc.pipeline.postgres.slot.SlotRegistration;
+import io.outboxcdc.sql.TableName;
+import io.outboxcdc.sql.internal.task.Lsn;
 import io.outboxcdc.sql.internal.task.StalledReader;
 
 import java.sql.Connection;
@@ -51,15 +51,15 @@ public final class SlotDatabase {
     private final Connection connection;
     private final String name;
     private final int version;
-    private final List<TableId> outboxes;
+    private final List<TableName> outboxes;
     private final SlotRegistry registry;
 
     /** For {@code public.outbox}, over a connection in auto-commit mode. */
     public SlotDatabase(Connection connection, String name) throws SQLException {
-        this(connection, name, List.of(OutboxTables.DEFAULT_TABLE));
+        this(connection, name, List.of(TableName.OUTBOX));
     }
 
-    public SlotDatabase(Connection connection, String name, List<TableId> outboxes) throws SQLException {
+    public SlotDatabase(Connection connection, String name, List<TableName> outboxes) throws SQLException {
         this.outboxes = outboxes;
         this.registry = SlotRegistry.of(connection, name, outboxes);
         this.connection = connection;
@@ -85,7 +85,10 @@ public final class SlotDatabase {
     }
 
     public void log(String action, SlotContext context, Optional<Lsn> target, Loss loss) throws SQLException {
-        String from = context.slot().flatMap(Lsn::confirmed).map(Lsn::toString).orElse(null);
+        String from = context.slot()
+                .flatMap(ReplicationSlot::confirmed)
+                .map(Lsn::toString)
+                .orElse(null);
         String to = target.map(Lsn::toString).orElse(null);
         Sql.execute(
                 connection,
@@ -99,8 +102,8 @@ public final class SlotDatabase {
                 from,
                 to,
                 loss.toString());
-        for (TableId outbox : outboxes) {
-            TableId log = Sql.related(outbox, "slot_log");
+        for (TableName outbox : outboxes) {
+            TableName log = Sql.related(outbox, "slot_log");
             if (Sql.exists(connection, log, "to_lsn")
                     && Sql.isTrue(connection, "SELECT has_table_privilege(?, 'INSERT')", log.sql())) {
                 Sql.execute(
@@ -118,8 +121,8 @@ public final class SlotDatabase {
 
     /** Whether an unattended recovery has stopped the connector and not resumed it. */
     public boolean hasUnattendedStop() throws SQLException {
-        for (TableId outbox : outboxes) {
-            TableId log = Sql.related(outbox, "slot_log");
+        for (TableName outbox : outboxes) {
+            TableName log = Sql.related(outbox, "slot_log");
             // An operator who has advanced or dropped the slot since then has taken over.
             if (Sql.exists(connection, log, "to_lsn")
                     && Sql.isTrue(
@@ -141,8 +144,8 @@ public final class SlotDatabase {
         if (registry.lostByKafka()) {
             return true;
         }
-        for (TableId outbox : outboxes) {
-            TableId log = Sql.related(outbox, "slot_log");
+        for (TableName outbox : outboxes) {
+            TableName log = Sql.related(outbox, "slot_log");
             if (!Sql.exists(connection, log, "to_lsn")
                     || !Sql.isTrue(
                             connection,
@@ -179,7 +182,7 @@ public final class SlotDatabase {
     }
 
     private StopMarker stopMarker() {
-        return new StopMarker(connection, name, outboxes.stream().findFirst().orElse(OutboxTables.DEFAULT_TABLE));
+        return new StopMarker(connection, name, outboxes.stream().findFirst().orElse(TableName.OUTBOX));
     }
 
     /** Ends a pending replay: retention and the task trust the slot from its current position. */
@@ -190,11 +193,11 @@ public final class SlotDatabase {
 
     /** Records that the rows of the transactions before this one are accounted for. A failure must not interrupt the recovery. */
     public void markCompared(long before, Consumer<String> progress) {
-        for (TableId outbox : outboxes) {
+        for (TableName outbox : outboxes) {
             try {
                 new ComparisonMark(connection, name).writeRecovered(outbox, before);
             } catch (SQLException e) {
-                progress.accept("The recovery of " + outbox + " is not recorded: " + SqlErrors.firstLine(e)
+                progress.accept("The recovery of " + outbox.unquoted() + " is not recorded: " + SqlErrors.firstLine(e)
                         + ". If OutboxEventsOwed keeps firing, rerun the command as the table's owner.");
             }
         }

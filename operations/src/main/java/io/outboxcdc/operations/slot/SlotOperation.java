@@ -1,6 +1,6 @@
 package io.outboxcdc.operations.slot;
 
-import io.outboxcdc.pipeline.postgres.slot.Lsn;
+import io.outboxcdc.sql.internal.task.Lsn;
 
 import java.time.Instant;
 import java.util.Optional;

@@ -3,7 +3,7 @@ package io.outboxcdc.operations.slot;
 import io.outboxcdc.operations.slot.SlotContext.Connector;
 import io.outboxcdc.pipeline.check.finding.CommandHints;
 import io.outboxcdc.pipeline.postgres.catalog.ReplicationSlot;
-import io.outboxcdc.pipeline.postgres.slot.Lsn;
+import io.outboxcdc.sql.internal.task.Lsn;
 
 import java.util.ArrayList;
 import java.util.List;
@@ -150,7 +150,7 @@ public final class SlotPreconditions {
             problems.add("slot " + name + " is lost and cannot be moved. Run outboxctl slot recover.");
             return;
         }
-        Lsn confirmed = Lsn.confirmed(slot.get()).orElse(to);
+        Lsn confirmed = slot.get().confirmed().orElse(to);
         if (to.equals(confirmed)) {
             problems.add("slot " + name + " is at " + to + " already: there is nothing to do.");
         } else if (!to.isAfter(confirmed)) {

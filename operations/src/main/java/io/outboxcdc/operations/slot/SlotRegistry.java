@@ -1,9 +1,9 @@
 package io.outboxcdc.operations.slot;
 
-import io.outboxcdc.pipeline.model.TableId;
 import io.outboxcdc.pipeline.postgres.Sql;
 import io.outboxcdc.pipeline.postgres.slot.SlotRegistration;
 import io.outboxcdc.pipeline.postgres.slot.SlotRegistrations;
+import io.outboxcdc.sql.TableName;
 
 import java.sql.Connection;
 import java.sql.SQLException;
@@ -15,7 +15,7 @@ import java.util.List;
  *
  * @param outboxes only those that our scripts installed, since others have no registry
  */
-public record SlotRegistry(Connection connection, String slot, List<TableId> outboxes) {
+public record SlotRegistry(Connection connection, String slot, List<TableName> outboxes) {
 
     /** Registers the slot as {@code 50_grants.sql} does. */
     private static final String REGISTER = """
@@ -28,10 +28,10 @@ public record SlotRegistry(Connection connection, String slot, List<TableId> out
     private static final String MAY_NOTE_ADVANCE =
             "SELECT has_column_privilege(attrelid, attnum, 'UPDATE') FROM pg_attribute WHERE attrelid = ?::regclass AND attname = 'unread_lsn'";
 
-    public static SlotRegistry of(Connection connection, String slot, List<TableId> outboxes) throws SQLException {
-        List<TableId> tables = new ArrayList<>();
-        for (TableId outbox : outboxes) {
-            TableId table = Sql.related(outbox, "slot");
+    public static SlotRegistry of(Connection connection, String slot, List<TableName> outboxes) throws SQLException {
+        List<TableName> tables = new ArrayList<>();
+        for (TableName outbox : outboxes) {
+            TableName table = Sql.related(outbox, "slot");
             if (Sql.exists(connection, table, "registered_lsn")) {
                 tables.add(outbox);
             }
@@ -41,7 +41,7 @@ public record SlotRegistry(Connection connection, String slot, List<TableId> out
 
     public List<SlotRegistration> read() throws SQLException {
         List<SlotRegistration> all = new ArrayList<>();
-        for (TableId outbox : outboxes) {
+        for (TableName outbox : outboxes) {
             // An unreadable registry must fail, because it may record a pending replay.
             Sql.execute(
                     connection, "SELECT * FROM " + Sql.related(outbox, "slot").sql() + " LIMIT 0");
@@ -80,8 +80,8 @@ public record SlotRegistry(Connection connection, String slot, List<TableId> out
     }
 
     void register(String publication) throws SQLException {
-        for (TableId outbox : outboxes) {
-            TableId table = Sql.related(outbox, "slot");
+        for (TableName outbox : outboxes) {
+            TableName table = Sql.related(outbox, "slot");
             String compared =
                     Sql.exists(connection, table, "compared_xid") ? "compared_xid = DEFAULT" : "publication_oid = NULL";
             Sql.execute(connection, REGISTER.formatted(table.sql(), compared), publication, slot);

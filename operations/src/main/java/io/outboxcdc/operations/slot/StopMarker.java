@@ -3,8 +3,8 @@ package io.outboxcdc.operations.slot;
 import io.outboxcdc.delivery.table.ListTables;
 import io.outboxcdc.delivery.table.OutboxTables;
 import io.outboxcdc.operations.replay.SideTable;
-import io.outboxcdc.pipeline.model.TableId;
 import io.outboxcdc.pipeline.postgres.Sql;
+import io.outboxcdc.sql.TableName;
 
 import java.sql.Connection;
 import java.sql.SQLException;
@@ -14,7 +14,7 @@ import java.util.Optional;
  * Records that an unattended recovery has stopped a connector, for outboxes without an audit log. The next attempt would otherwise
  * take the stop for an operator's, and wait forever.
  */
-record StopMarker(Connection connection, String slot, TableId outbox) {
+record StopMarker(Connection connection, String slot, TableName outbox) {
     private static final String OTHER_OWNER = """
             SELECT relowner::regrole::text FROM pg_class JOIN pg_namespace n ON n.oid = relnamespace
             WHERE nspname = ? AND relname = ? AND NOT pg_has_role(relowner, 'MEMBER')""";
@@ -41,7 +41,7 @@ record StopMarker(Connection connection, String slot, TableId outbox) {
     Optional<String> missingRole() throws SQLException {
         return exists()
                 ? Optional.empty()
-                : Sql.first(connection, OTHER_OWNER, row -> row.getString(1), outbox.schema(), outbox.name());
+                : Sql.first(connection, OTHER_OWNER, row -> row.getString(1), outbox.schema(), outbox.table());
     }
 
     boolean isSet() throws SQLException {
@@ -62,7 +62,7 @@ record StopMarker(Connection connection, String slot, TableId outbox) {
                 && Sql.isTrue(connection, "SELECT has_table_privilege(?, 'DELETE')", table().sql());
     }
 
-    private TableId table() {
+    private TableName table() {
         return new ListTables(outbox).name("_stop");
     }
 }

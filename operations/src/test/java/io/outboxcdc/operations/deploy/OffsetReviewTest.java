@@ -8,14 +8,13 @@ import io.outboxcdc.pipeline.connect.offset.StoredOffset;
 import io.outboxcdc.pipeline.connect.offset.WorkerSettings;
 import io.outboxcdc.pipeline.model.Pipeline;
 import io.outboxcdc.pipeline.postgres.catalog.ReplicationSlot;
-import io.outboxcdc.pipeline.postgres.slot.Lsn;
 import io.outboxcdc.pipeline.postgres.slot.SlotRegistration;
+import io.outboxcdc.sql.internal.task.Lsn;
 import io.outboxcdc.sql.internal.task.SlotRow;
 import org.jspecify.annotations.Nullable;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
-import org.postgresql.replication.LogSequenceNumber;
 
 import java.time.Instant;
 import java.util.List;
@@ -157,7 +156,7 @@ class OffsetReviewTest {
                         false,
                         false,
                         Optional.empty(),
-                        Optional.of(LogSequenceNumber.valueOf(confirmed.toString()))));
+                        Optional.of(confirmed)));
         Optional<StoredOffset> stored = Optional.ofNullable(offset)
                 .map(Lsn::parse)
                 .map(position -> new StoredOffset(

@@ -1,7 +1,7 @@
 package io.outboxcdc.operations.recovery;
 
 import io.outboxcdc.pipeline.connect.offset.Divergence;
-import io.outboxcdc.pipeline.postgres.slot.Lsn;
+import io.outboxcdc.sql.internal.task.Lsn;
 import io.outboxcdc.sql.internal.task.OffsetKey;
 import org.jspecify.annotations.Nullable;
 import org.junit.jupiter.api.Test;

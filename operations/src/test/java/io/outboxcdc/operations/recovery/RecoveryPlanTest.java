@@ -14,14 +14,13 @@ import io.outboxcdc.pipeline.connect.offset.StoredOffset;
 import io.outboxcdc.pipeline.connect.offset.WorkerSettings;
 import io.outboxcdc.pipeline.model.Pipeline;
 import io.outboxcdc.pipeline.postgres.catalog.ReplicationSlot;
-import io.outboxcdc.pipeline.postgres.slot.Lsn;
 import io.outboxcdc.pipeline.postgres.slot.SlotRegistration;
+import io.outboxcdc.sql.internal.task.Lsn;
 import io.outboxcdc.sql.internal.task.SlotRow;
 import org.jspecify.annotations.Nullable;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
-import org.postgresql.replication.LogSequenceNumber;
 
 import java.time.Duration;
 import java.time.Instant;
@@ -172,7 +171,7 @@ class RecoveryPlanTest {
                         false,
                         false,
                         Optional.empty(),
-                        Optional.of(LogSequenceNumber.valueOf(confirmed)))),
+                        Optional.of(new Lsn(confirmed)))),
                 Optional.of(new SlotContext.Connector(
                         "outbox",
                         "RUNNING",

@@ -3,6 +3,7 @@ package io.outboxcdc.operations.replay;
 import io.outboxcdc.delivery.table.MappedTable;
 import io.outboxcdc.delivery.table.OutboxTables;
 import io.outboxcdc.pipeline.postgres.catalog.CatalogTable.Column;
+import io.outboxcdc.sql.TableName;
 import org.jspecify.annotations.Nullable;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
@@ -68,7 +69,7 @@ class ReplayPlanTest {
         columns.compute("headers", (name, absent) -> column(name, headers));
         columns.compute("created_at", (name, absent) -> column(name, createdAt));
         return new MappedTable(
-                OutboxTables.DEFAULT_TABLE,
+                TableName.OUTBOX,
                 "outbox",
                 OutboxTables.of(Optional.empty()).pipeline().routers().get(0),
                 columns);

@@ -5,11 +5,10 @@ import io.outboxcdc.operations.slot.SlotContext.Server;
 import io.outboxcdc.pipeline.connect.offset.StoredOffset;
 import io.outboxcdc.pipeline.connect.offset.WorkerSettings;
 import io.outboxcdc.pipeline.postgres.catalog.ReplicationSlot;
-import io.outboxcdc.pipeline.postgres.slot.Lsn;
 import io.outboxcdc.pipeline.postgres.slot.SlotRegistration;
+import io.outboxcdc.sql.internal.task.Lsn;
 import io.outboxcdc.sql.internal.task.SlotRow;
 import org.junit.jupiter.api.Test;
-import org.postgresql.replication.LogSequenceNumber;
 
 import java.time.Instant;
 import java.util.List;
@@ -122,7 +121,7 @@ class SlotPreconditionsTest {
                 false,
                 false,
                 Optional.empty(),
-                Optional.of(LogSequenceNumber.valueOf(CONFIRMED.toString())));
+                Optional.of(CONFIRMED));
         return SlotPreconditions.problems(
                 "outbox",
                 new SlotContext(server, Optional.of(slot), Optional.of(reader)),

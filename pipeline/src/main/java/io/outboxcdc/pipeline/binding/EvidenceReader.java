@@ -4,7 +4,7 @@ import io.outboxcdc.pipeline.binding.ServerEvidence.Registration;
 import io.outboxcdc.pipeline.binding.ServerEvidence.Slot;
 import io.outboxcdc.pipeline.postgres.DatabaseAddress;
 import io.outboxcdc.pipeline.postgres.Sql;
-import io.outboxcdc.pipeline.postgres.slot.Lsn;
+import io.outboxcdc.sql.internal.task.Lsn;
 
 import java.net.URI;
 import java.sql.Connection;

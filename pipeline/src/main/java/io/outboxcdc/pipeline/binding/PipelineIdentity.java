@@ -2,8 +2,8 @@ package io.outboxcdc.pipeline.binding;
 
 import io.outboxcdc.pipeline.binding.Misdirection.Kind;
 import io.outboxcdc.pipeline.connect.WorkerAnswer;
-import io.outboxcdc.pipeline.model.TableId;
 import io.outboxcdc.pipeline.postgres.Sql;
+import io.outboxcdc.sql.TableName;
 import io.outboxcdc.sql.internal.task.ServerIdentity;
 import org.apache.kafka.clients.admin.AdminClientConfig;
 
@@ -26,7 +26,7 @@ public final class PipelineIdentity {
 
     /** Asks Kafka only if the database has a record. */
     public static Optional<Misdirection> ofKafka(
-            Connection connection, List<String> slots, List<TableId> tables, Map<?, ?> client) throws SQLException {
+            Connection connection, List<String> slots, List<TableName> tables, Map<?, ?> client) throws SQLException {
         return RecordedCluster.read(connection, slots, tables)
                 .flatMap(recorded ->
                         FoundCluster.ask(client, recorded).flatMap(found -> ofKafka(recorded, found, client)));

@@ -1,9 +1,9 @@
 package io.outboxcdc.pipeline.binding;
 
 import io.outboxcdc.pipeline.model.Shard;
-import io.outboxcdc.pipeline.model.TableId;
 import io.outboxcdc.pipeline.postgres.Sql;
 import io.outboxcdc.pipeline.postgres.catalog.CatalogReader;
+import io.outboxcdc.sql.TableName;
 
 import java.sql.Connection;
 import java.sql.SQLException;
@@ -25,8 +25,6 @@ import java.util.stream.Stream;
 public record RecordedCluster(String subject, List<String> ids, Map<String, String> topics, String recordMove) {
 
     static final String NEW_ID = "<cluster>";
-
-    private static final TableId DEFAULT_OUTBOX = new TableId("public", "outbox");
 
     /** The relay publishes a table whose {@code published_at} has no default. With a default, it ignores new rows. */
     private static final String IS_RELAYED = """
@@ -60,26 +58,26 @@ public record RecordedCluster(String subject, List<String> ids, Map<String, Stri
             WHERE slot_name = ? AND id <> '' AND receipt -> 'moved_to' IS DISTINCT FROM receipt -> 'cluster'""";
 
     /** The record of whichever publishes the tables: the relay, or the connector of these slots and their shards. */
-    public static Optional<RecordedCluster> read(Connection connection, List<String> slots, List<TableId> tables)
+    public static Optional<RecordedCluster> read(Connection connection, List<String> slots, List<TableName> tables)
             throws SQLException {
         CatalogReader catalog = new CatalogReader(connection);
-        for (TableId table : tables) {
-            TableId shards = Sql.related(table, "shard");
-            if (catalog.isReadable(shards) && Sql.hasRows(connection, IS_RELAYED, table.schema(), table.name())) {
+        for (TableName table : tables) {
+            TableName shards = Sql.related(table, "shard");
+            if (catalog.isReadable(shards) && Sql.hasRows(connection, IS_RELAYED, table.schema(), table.table())) {
                 List<String> ids = Sql.texts(connection, OF_RELAY.formatted(shards.sql()));
                 Map<String, String> topics = topics(connection, TOPICS_OF_RELAY.formatted(shards.sql()));
                 String recordMove = "UPDATE " + shards.sql() + " SET kafka_cluster = " + NEW_ID
                         + (topics.isEmpty() ? ";" : ", kafka_topics = NULL;");
                 return ids.isEmpty()
                         ? Optional.empty()
-                        : Optional.of(new RecordedCluster("table " + table, ids, topics, recordMove));
+                        : Optional.of(new RecordedCluster("table " + table.unquoted(), ids, topics, recordMove));
             }
         }
         // The slot of an outbox without a registry may be registered in the default one.
-        for (TableId table : Stream.concat(tables.stream(), Stream.of(DEFAULT_OUTBOX))
+        for (TableName table : Stream.concat(tables.stream(), Stream.of(TableName.OUTBOX))
                 .distinct()
                 .toList()) {
-            TableId registry = Sql.related(table, "slot");
+            TableName registry = Sql.related(table, "slot");
             Optional<RecordedCluster> found =
                     catalog.isReadable(registry) ? ofReceipts(connection, registry, slots) : Optional.empty();
             if (found.isPresent()) {
@@ -89,7 +87,7 @@ public record RecordedCluster(String subject, List<String> ids, Map<String, Stri
         return Optional.empty();
     }
 
-    private static Optional<RecordedCluster> ofReceipts(Connection connection, TableId registry, List<String> slots)
+    private static Optional<RecordedCluster> ofReceipts(Connection connection, TableName registry, List<String> slots)
             throws SQLException {
         List<String> pipelines =
                 slots.stream().map(slot -> Shard.of(slot).base()).toList();

@@ -1,6 +1,6 @@
 package io.outboxcdc.pipeline.binding;
 
-import io.outboxcdc.pipeline.postgres.slot.Lsn;
+import io.outboxcdc.sql.internal.task.Lsn;
 
 import java.util.Map;
 import java.util.Optional;

@@ -3,9 +3,9 @@ package io.outboxcdc.pipeline.check;
 import io.outboxcdc.pipeline.model.ConnectorSettings;
 import io.outboxcdc.pipeline.model.Pipeline;
 import io.outboxcdc.pipeline.model.Router;
-import io.outboxcdc.pipeline.model.TableId;
 import io.outboxcdc.pipeline.postgres.catalog.Catalog;
 import io.outboxcdc.pipeline.postgres.catalog.CatalogTable;
+import io.outboxcdc.sql.TableName;
 
 import java.util.List;
 import java.util.Optional;
@@ -36,7 +36,7 @@ final class CaptureChecks {
         }
     }
 
-    static void excluded(Pipeline pipeline, TableId table, Findings out) {
+    static void excluded(Pipeline pipeline, TableName table, Findings out) {
         Optional<String> filter = pipeline.excludedBy(table)
                 .or(() -> pipeline.routers().stream()
                         .flatMap(router -> pipeline.chain().tableFilter(router, table).stream())
@@ -45,8 +45,9 @@ final class CaptureChecks {
         String effect = filter.isPresent() ? " is left out, so its rows are skipped" : " bypasses the router";
         filter.or(() -> pipeline.routers().stream().findFirst().map(CaptureChecks::tableFilter))
                 .ifPresent(key -> {
-                    String problem = found(pipeline.settings(), key) + "table " + table + effect;
-                    out.on("table " + table).critical(key, problem, "Correct " + key + " to allow " + table + ".");
+                    String problem = found(pipeline.settings(), key) + "table " + table.unquoted() + effect;
+                    out.on("table " + table.unquoted())
+                            .critical(key, problem, "Correct " + key + " to allow " + table.unquoted() + ".");
                 });
     }
 

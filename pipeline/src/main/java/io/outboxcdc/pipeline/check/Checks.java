@@ -73,8 +73,8 @@ public final class Checks {
         List<CatalogTable> ofRelay =
                 catalog.tables().stream().filter(CatalogTable::ofRelay).toList();
         for (CatalogTable table : ofRelay) {
-            String problem = "the polling relay publishes table " + table.id() + " and deletes its rows";
-            out.on("table " + table.id())
+            String problem = "the polling relay publishes table " + table.id().unquoted() + " and deletes its rows";
+            out.on("table " + table.id().unquoted())
                     .error(
                             "TABLE_OF_RELAY",
                             problem,

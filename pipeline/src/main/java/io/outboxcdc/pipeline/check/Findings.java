@@ -1,7 +1,7 @@
 package io.outboxcdc.pipeline.check;
 
 import io.outboxcdc.pipeline.check.finding.Finding;
-import io.outboxcdc.pipeline.model.TableId;
+import io.outboxcdc.sql.TableName;
 
 import java.util.List;
 
@@ -38,10 +38,10 @@ record Findings(List<Finding> all, String object) {
 
     /** An identifier for the SQL in a fix, quoted only where necessary. */
     static String sql(String name) {
-        return name.matches("[a-z_][a-z0-9_]*") ? name : TableId.quote(name);
+        return name.matches("[a-z_][a-z0-9_]*") ? name : TableName.quote(name);
     }
 
-    static String sql(TableId table) {
-        return sql(table.schema()) + "." + sql(table.name());
+    static String sql(TableName table) {
+        return sql(table.schema()) + "." + sql(table.table());
     }
 }

@@ -62,8 +62,11 @@ record PublicationChecks(Pipeline pipeline, Facts facts, String name) {
                     "Run outboxctl verify. Create publications before their slots.");
         }
         catalog.tables()
-                .forEach(
-                        table -> table(table, publication, !catalog.shards().isEmpty(), all.on("table " + table.id())));
+                .forEach(table -> table(
+                        table,
+                        publication,
+                        !catalog.shards().isEmpty(),
+                        all.on("table " + table.id().unquoted())));
     }
 
     private void table(CatalogTable table, Publication publication, boolean sharded, Findings out) {
@@ -85,7 +88,8 @@ record PublicationChecks(Pipeline pipeline, Facts facts, String name) {
             partitions(table, publication, out);
         }
         table.rowFilter().filter(filter -> !sharded).ifPresent(filter -> {
-            String problem = label() + " publishes only some rows of " + table.id() + ": WHERE " + filter;
+            String problem =
+                    label() + " publishes only some rows of " + table.id().unquoted() + ": WHERE " + filter;
             // A filter such as "published_at IS NULL" passes every insert that does not set the column, so it is only a
             // warning.
             boolean passesInserts = table.columns().stream()
@@ -152,7 +156,8 @@ record PublicationChecks(Pipeline pipeline, Facts facts, String name) {
             String add = table.root().published() ? "" : " " + alter("ADD TABLE " + Findings.sql(table.id()));
             out.critical(
                     "PUBLICATION_NOT_VIA_ROOT",
-                    label() + found + ": rows of " + table.id() + " carry partition names, which the connector skips",
+                    label() + found + ": rows of " + table.id().unquoted()
+                            + " carry partition names, which the connector skips",
                     "If the publication has no other partitioned table, whose changes this would rename too: "
                             + alter("SET (publish_via_partition_root = true)") + add);
         }

@@ -5,11 +5,11 @@ import io.outboxcdc.pipeline.model.ColumnRole;
 import io.outboxcdc.pipeline.model.Pipeline;
 import io.outboxcdc.pipeline.model.Router;
 import io.outboxcdc.pipeline.model.Shard;
-import io.outboxcdc.pipeline.model.TableId;
 import io.outboxcdc.pipeline.postgres.catalog.Catalog;
 import io.outboxcdc.pipeline.postgres.catalog.CatalogTable;
 import io.outboxcdc.pipeline.postgres.catalog.ShardPublication;
 import io.outboxcdc.pipeline.postgres.catalog.ShardPublication.Phase;
+import io.outboxcdc.sql.TableName;
 
 import java.util.List;
 import java.util.Optional;
@@ -112,13 +112,13 @@ record ShardChecks(Pipeline pipeline, Facts facts, Shard own, Findings out) {
         }
     }
 
-    private void filter(ShardPublication found, TableId table, String filter) {
+    private void filter(ShardPublication found, TableName table, String filter) {
         Shard shard = found.shard();
         String expected = found.phase() == Phase.OPEN ? shard.filter() : "false";
         if (filter.equals(expected)) {
             return;
         }
-        String problem = "publication " + shard.slot() + " has the rows of " + table + " WHERE " + filter;
+        String problem = "publication " + shard.slot() + " has the rows of " + table.unquoted() + " WHERE " + filter;
         boolean ofSibling = shard.all().stream().map(Shard::filter).anyMatch(filter::equals);
         boolean superset = filter.equals("true") || found.phase() != Phase.OPEN;
         if (superset || ofSibling) {

@@ -2,10 +2,10 @@ package io.outboxcdc.pipeline.check;
 
 import io.outboxcdc.pipeline.check.finding.Finding;
 import io.outboxcdc.pipeline.model.Pipeline;
-import io.outboxcdc.pipeline.model.TableId;
 import io.outboxcdc.pipeline.postgres.catalog.Catalog;
 import io.outboxcdc.pipeline.postgres.catalog.CatalogTable;
 import io.outboxcdc.pipeline.postgres.catalog.CatalogTable.Relation;
+import io.outboxcdc.sql.TableName;
 
 import java.util.List;
 import java.util.Optional;
@@ -22,10 +22,10 @@ final class TableChecks {
 
     static void run(Pipeline pipeline, Catalog catalog, Findings out) {
         String fix = "Correct table.include.list. For a new outbox, run outboxctl schema apply.";
-        for (TableId table : catalog.missingTables()) {
+        for (TableName table : catalog.missingTables()) {
             Finding.Level severity = catalog.tables().isEmpty() ? Finding.Level.CRITICAL : Finding.Level.WARNING;
-            String problem = "table " + table + " does not exist in database " + catalog.database();
-            out.on("table " + table).add(severity, "TABLE_MISSING", problem, fix);
+            String problem = "table " + table.unquoted() + " does not exist in database " + catalog.database();
+            out.on("table " + table.unquoted()).add(severity, "TABLE_MISSING", problem, fix);
         }
         boolean needsTable = !pipeline.routers().stream().allMatch(pipeline.chain()::routesMessages);
         if (needsTable
@@ -36,10 +36,10 @@ final class TableChecks {
                     "TABLE_MISSING", "no outbox table in database " + catalog.database() + " reaches the router", fix);
         }
         for (CatalogTable table : catalog.tables()) {
-            Findings ofTable = out.on("table " + table.id());
+            Findings ofTable = out.on("table " + table.id().unquoted());
             for (Relation leaf : table.leaves()) {
                 if (!leaf.logged()) {
-                    String problem = "table " + leaf.id() + " is UNLOGGED: its rows never reach the WAL";
+                    String problem = "table " + leaf.id().unquoted() + " is UNLOGGED: its rows never reach the WAL";
                     ofTable.critical(
                             "TABLE_NOT_LOGGED", problem, "ALTER TABLE " + Findings.sql(leaf.id()) + " SET LOGGED;");
                 }

@@ -1,7 +1,7 @@
 package io.outboxcdc.pipeline.deadletter;
 
 import io.outboxcdc.pipeline.kafka.RecordText;
-import io.outboxcdc.pipeline.model.TableId;
+import io.outboxcdc.sql.TableName;
 import io.outboxcdc.sql.internal.task.LetterOrigin;
 import org.apache.kafka.clients.consumer.ConsumerRecord;
 
@@ -54,10 +54,10 @@ public record DeadLetter(ConsumerRecord<?, ?> record) {
      * Which of these outboxes the dead letter came from; empty if it is from another pipeline that shares the topic. A letter
      * that names no table belongs to the first outbox.
      */
-    public Optional<TableId> outbox(List<TableId> outboxes) {
+    public Optional<TableName> outbox(List<TableName> outboxes) {
         Optional<String> named = table();
         return outboxes.stream()
-                .filter(outbox -> named.map(name -> name.equals(outbox.toString()) || name.equals(outbox.name()))
+                .filter(outbox -> named.map(name -> name.equals(outbox.unquoted()) || name.equals(outbox.table()))
                         .orElse(true))
                 .findFirst();
     }

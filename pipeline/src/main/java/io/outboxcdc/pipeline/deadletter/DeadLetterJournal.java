@@ -1,8 +1,8 @@
 package io.outboxcdc.pipeline.deadletter;
 
 import io.outboxcdc.pipeline.kafka.TopicScanner.Range;
-import io.outboxcdc.pipeline.model.TableId;
 import io.outboxcdc.pipeline.postgres.Sql;
+import io.outboxcdc.sql.TableName;
 import io.outboxcdc.sql.internal.task.Jdbc.RowMapper;
 
 import java.sql.Connection;
@@ -22,22 +22,22 @@ import static java.nio.charset.StandardCharsets.UTF_8;
  *
  * @param exists without the table, all letters are unresolved
  */
-public record DeadLetterJournal(Connection connection, TableId table, boolean exists) {
+public record DeadLetterJournal(Connection connection, TableName table, boolean exists) {
 
     private static final String SUFFIX = "_dead_letter";
     private static final int MAX_NAME_BYTES = 63;
     private static final String IN_RANGE =
             " FROM %s WHERE topic_id = ? AND record_partition = ? AND record_offset >= ?";
 
-    public static DeadLetterJournal of(Connection connection, TableId outbox) throws SQLException {
-        TableId table = beside(outbox, SUFFIX);
+    public static DeadLetterJournal of(Connection connection, TableName outbox) throws SQLException {
+        TableName table = beside(outbox, SUFFIX);
         return new DeadLetterJournal(connection, table, Sql.exists(connection, table, "letter_fingerprint"));
     }
 
     /** The name of a table that is created on first use beside an outbox, whose own name can have any length. */
-    public static TableId beside(TableId outbox, String suffix) {
-        String name = outbox.name() + suffix;
-        return new TableId(
+    public static TableName beside(TableName outbox, String suffix) {
+        String name = outbox.table() + suffix;
+        return new TableName(
                 outbox.schema(),
                 name.getBytes(UTF_8).length > MAX_NAME_BYTES
                         ? "outbox_" + Integer.toHexString(name.hashCode()) + suffix

@@ -2,7 +2,7 @@ package io.outboxcdc.pipeline.deadletter;
 
 import io.outboxcdc.pipeline.kafka.TopicScanner;
 import io.outboxcdc.pipeline.kafka.TopicScanner.Range;
-import io.outboxcdc.pipeline.model.TableId;
+import io.outboxcdc.sql.TableName;
 
 import java.sql.Connection;
 import java.sql.SQLException;
@@ -30,7 +30,7 @@ public final class DeadLetterReader {
     private static final int MAX_READS_PER_PAGE = 25;
 
     /** A letter, and what the journal of its outbox says about it. */
-    public record Entry(DeadLetter letter, TableId outbox, String topicId, String state) {
+    public record Entry(DeadLetter letter, TableName outbox, String topicId, String state) {
         public boolean unresolved() {
             return state.equals(UNRESOLVED);
         }
@@ -40,7 +40,7 @@ public final class DeadLetterReader {
      * The part of a partition that is newer than the journals, as a cache key. Redriving or discarding a dead letter in it
      * changes {@code starts}.
      */
-    private record Tail(String topicId, int partition, Map<TableId, Long> starts) {}
+    private record Tail(String topicId, int partition, Map<TableName, Long> starts) {}
 
     private record Counted(long end, Map<String, Long> reasons) {}
 
@@ -53,14 +53,14 @@ public final class DeadLetterReader {
     }
 
     /** Counts unresolved letters by reason. Reads only records that are newer than both the journals and the previous call. */
-    public Map<String, Long> unresolved(Connection connection, List<TableId> outboxes, Collection<String> topics)
+    public Map<String, Long> unresolved(Connection connection, List<TableName> outboxes, Collection<String> topics)
             throws SQLException {
-        Map<TableId, DeadLetterJournal> journals = journals(connection, outboxes);
+        Map<TableName, DeadLetterJournal> journals = journals(connection, outboxes);
         Map<String, Long> total = new TreeMap<>();
         Map<Tail, Counted> current = new HashMap<>();
         for (Range range : kafka.ranges(topics)) {
-            Map<TableId, Long> starts = new HashMap<>();
-            for (Map.Entry<TableId, DeadLetterJournal> journal : journals.entrySet()) {
+            Map<TableName, Long> starts = new HashMap<>();
+            for (Map.Entry<TableName, DeadLetterJournal> journal : journals.entrySet()) {
                 long end = journal.getValue().end(range);
                 starts.put(journal.getKey(), end);
                 journal.getValue()
@@ -79,12 +79,12 @@ public final class DeadLetterReader {
     /** Streams the unresolved letters, or all, in the order of each partition. */
     public void scan(
             Connection connection,
-            List<TableId> outboxes,
+            List<TableName> outboxes,
             Collection<String> topics,
             boolean includeResolved,
             TopicScanner.Batches<Entry> batches)
             throws SQLException {
-        Map<TableId, DeadLetterJournal> journals = journals(connection, outboxes);
+        Map<TableName, DeadLetterJournal> journals = journals(connection, outboxes);
         for (Range range : kafka.ranges(topics)) {
             long start = includeResolved ? 0 : range.end();
             for (DeadLetterJournal journal : journals.values()) {
@@ -108,13 +108,13 @@ public final class DeadLetterReader {
      */
     public Optional<String> page(
             Connection connection,
-            List<TableId> outboxes,
+            List<TableName> outboxes,
             Collection<String> topics,
             String start,
             int limit,
             Consumer<Entry> letters)
             throws SQLException {
-        Map<TableId, DeadLetterJournal> journals = journals(connection, outboxes);
+        Map<TableName, DeadLetterJournal> journals = journals(connection, outboxes);
         String[] position = (start.matches(".+@\\d{1,18}") ? start : "@0").split("@(?=\\d+$)", 2);
         List<Range> ranges = kafka.ranges(topics).stream()
                 .filter(range -> range.partition().toString().compareTo(position[0]) >= 0)
@@ -159,7 +159,7 @@ public final class DeadLetterReader {
         }
     }
 
-    private Counted count(Range range, Tail tail, Map<TableId, DeadLetterJournal> journals) throws SQLException {
+    private Counted count(Range range, Tail tail, Map<TableName, DeadLetterJournal> journals) throws SQLException {
         Counted before = counted.getOrDefault(
                 tail, new Counted(tail.starts().values().stream().reduce(range.end(), Math::min), Map.of()));
         Map<String, Long> reasons = new HashMap<>(before.reasons());
@@ -174,7 +174,7 @@ public final class DeadLetterReader {
         return new Counted(Math.max(before.end(), range.end()), reasons);
     }
 
-    private void read(Range range, Map<TableId, DeadLetterJournal> journals, TopicScanner.Batches<Entry> batches)
+    private void read(Range range, Map<TableName, DeadLetterJournal> journals, TopicScanner.Batches<Entry> batches)
             throws SQLException {
         if (range.start() >= range.end() || journals.isEmpty()) {
             return;
@@ -183,14 +183,14 @@ public final class DeadLetterReader {
         LetterOwners owners = LetterOwners.read(connection, List.copyOf(journals.keySet()));
         ForeignLetters foreign = new ForeignLetters(connection, owners.outboxes());
         kafka.read(range, records -> {
-            Map<TableId, List<DeadLetter>> letters = new LinkedHashMap<>();
+            Map<TableName, List<DeadLetter>> letters = new LinkedHashMap<>();
             foreign.without(records.stream().map(DeadLetter::new).toList(), this::skip)
                     .forEach(letter -> owners.of(letter)
                             .ifPresentOrElse(
                                     outbox -> letters.computeIfAbsent(outbox, first -> new ArrayList<>())
                                             .add(letter),
                                     () -> letter.table().ifPresent(this::skip)));
-            for (Map.Entry<TableId, List<DeadLetter>> group : letters.entrySet()) {
+            for (Map.Entry<TableName, List<DeadLetter>> group : letters.entrySet()) {
                 Map<UUID, String> states =
                         Objects.requireNonNull(journals.get(group.getKey())).resolutions(group.getValue());
                 batches.accept(group.getValue().stream()
@@ -204,10 +204,10 @@ public final class DeadLetterReader {
         });
     }
 
-    private static Map<TableId, DeadLetterJournal> journals(Connection connection, List<TableId> outboxes)
+    private static Map<TableName, DeadLetterJournal> journals(Connection connection, List<TableName> outboxes)
             throws SQLException {
-        Map<TableId, DeadLetterJournal> journals = new LinkedHashMap<>();
-        for (TableId outbox : outboxes) {
+        Map<TableName, DeadLetterJournal> journals = new LinkedHashMap<>();
+        for (TableName outbox : outboxes) {
             journals.put(outbox, DeadLetterJournal.of(connection, outbox));
         }
         return journals;

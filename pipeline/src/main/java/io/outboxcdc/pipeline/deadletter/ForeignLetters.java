@@ -1,8 +1,8 @@
 package io.outboxcdc.pipeline.deadletter;
 
-import io.outboxcdc.pipeline.model.TableId;
 import io.outboxcdc.pipeline.postgres.Sql;
 import io.outboxcdc.pipeline.postgres.catalog.CatalogReader;
+import io.outboxcdc.sql.TableName;
 import io.outboxcdc.sql.internal.task.LetterOrigin;
 
 import java.sql.Connection;
@@ -18,7 +18,7 @@ import java.util.function.Consumer;
  * Removes the dead letters of other databases that share the topic. A major upgrade, a restored dump or a rename changes a database's
  * own origin too. Its earlier letters are recognized by their kept rows, or by a setting if they have none.
  */
-record ForeignLetters(Connection connection, List<TableId> outboxes) {
+record ForeignLetters(Connection connection, List<TableName> outboxes) {
 
     private static final String FORMER =
             "SELECT trim(unnest(string_to_array(current_setting('outbox.former_databases', true), ',')))";
@@ -54,8 +54,8 @@ record ForeignLetters(Connection connection, List<TableId> outboxes) {
 
     private Set<String> kept(String[] ids) throws SQLException {
         Set<String> kept = new HashSet<>();
-        for (TableId outbox : outboxes) {
-            TableId table = Sql.related(outbox, "kept_row");
+        for (TableName outbox : outboxes) {
+            TableName table = Sql.related(outbox, "kept_row");
             if (ids.length > 0 && new CatalogReader(connection).isReadable(table)) {
                 String query = "SELECT event_id FROM " + table.sql() + " WHERE event_id = ANY (?::text[])";
                 kept.addAll(Sql.texts(connection, query, (Object) ids));

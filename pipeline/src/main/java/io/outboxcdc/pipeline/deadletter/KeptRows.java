@@ -5,8 +5,8 @@ import io.outboxcdc.pipeline.binding.PipelineIdentity;
 import io.outboxcdc.pipeline.kafka.TopicScanner;
 import io.outboxcdc.pipeline.model.Pipeline;
 import io.outboxcdc.pipeline.model.Shard;
-import io.outboxcdc.pipeline.model.TableId;
 import io.outboxcdc.pipeline.postgres.Sql;
+import io.outboxcdc.sql.TableName;
 import org.apache.kafka.common.KafkaException;
 import org.apache.kafka.common.TopicPartition;
 
@@ -21,7 +21,7 @@ import java.util.UUID;
 import java.util.stream.Collectors;
 
 /** The table {@code <outbox>_kept_row}, by which retention spares the rows of unresolved dead letters. Needs the owner's privileges. */
-public record KeptRows(Connection connection, TableId outbox) {
+public record KeptRows(Connection connection, TableName outbox) {
     private static final String SAVE_OFFSET =
             "INSERT INTO %s VALUES (?, ?, ?) ON CONFLICT (topic_id, record_partition) DO UPDATE SET next_offset = excluded.next_offset";
 
@@ -32,9 +32,9 @@ public record KeptRows(Connection connection, TableId outbox) {
      * The outbox's kept-row table. Empty if it does not exist, this role may not delete from it, or the connector would route its
      * rows as events.
      */
-    public static Optional<KeptRows> of(Connection connection, TableId outbox, Optional<Pipeline> connector)
+    public static Optional<KeptRows> of(Connection connection, TableName outbox, Optional<Pipeline> connector)
             throws SQLException {
-        TableId table = Sql.related(outbox, "kept_row");
+        TableName table = Sql.related(outbox, "kept_row");
         boolean usable = Sql.exists(connection, table, "kept_at")
                 && Sql.isTrue(connection, "SELECT has_table_privilege(?, 'DELETE')", table.sql())
                 && !(connector.map(pipeline -> pipeline.isOutbox(table)).orElse(true)
@@ -42,7 +42,7 @@ public record KeptRows(Connection connection, TableId outbox) {
                                 connection,
                                 "SELECT count(*) > 0 FROM pg_publication_tables WHERE schemaname = ? AND tablename = ?",
                                 table.schema(),
-                                table.name()));
+                                table.table()));
         return usable ? Optional.of(new KeptRows(connection, outbox)) : Optional.empty();
     }
 

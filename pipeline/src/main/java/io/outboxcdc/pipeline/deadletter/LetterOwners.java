@@ -1,8 +1,8 @@
 package io.outboxcdc.pipeline.deadletter;
 
-import io.outboxcdc.pipeline.model.TableId;
 import io.outboxcdc.pipeline.postgres.catalog.CatalogReader;
 import io.outboxcdc.pipeline.postgres.catalog.CatalogTable;
+import io.outboxcdc.sql.TableName;
 
 import java.sql.Connection;
 import java.sql.SQLException;
@@ -13,11 +13,11 @@ import java.util.function.Predicate;
 import java.util.regex.Pattern;
 
 /** Assigns dead letters to outboxes. Without {@code publish_via_partition_root} a letter names a partition, which may be gone by now. */
-record LetterOwners(List<TableId> outboxes, List<CatalogTable> partitioned) {
+record LetterOwners(List<TableName> outboxes, List<CatalogTable> partitioned) {
 
-    static LetterOwners read(Connection connection, List<TableId> outboxes) throws SQLException {
+    static LetterOwners read(Connection connection, List<TableName> outboxes) throws SQLException {
         List<CatalogTable> partitioned = new ArrayList<>();
-        for (TableId outbox : outboxes) {
+        for (TableName outbox : outboxes) {
             new CatalogReader(connection)
                     .table(outbox, "")
                     .filter(table -> table.id().equals(outbox) && table.root().partitioned())
@@ -26,15 +26,15 @@ record LetterOwners(List<TableId> outboxes, List<CatalogTable> partitioned) {
         return new LetterOwners(outboxes, partitioned);
     }
 
-    Optional<TableId> of(DeadLetter letter) {
+    Optional<TableName> of(DeadLetter letter) {
         String name = letter.table().orElse("");
         return letter.outbox(outboxes)
                 .or(() -> root(table -> table.relations().stream()
-                        .anyMatch(relation -> relation.id().toString().equals(name))))
-                .or(() -> root(table -> name.matches(Pattern.quote(table.id() + "_") + "[py]?\\d{4}.*")));
+                        .anyMatch(relation -> relation.id().unquoted().equals(name))))
+                .or(() -> root(table -> name.matches(Pattern.quote(table.id().unquoted() + "_") + "[py]?\\d{4}.*")));
     }
 
-    private Optional<TableId> root(Predicate<CatalogTable> hasPartition) {
+    private Optional<TableName> root(Predicate<CatalogTable> hasPartition) {
         return partitioned.stream().filter(hasPartition).map(CatalogTable::id).findFirst();
     }
 }

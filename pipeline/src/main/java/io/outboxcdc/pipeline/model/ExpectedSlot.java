@@ -1,5 +1,7 @@
 package io.outboxcdc.pipeline.model;
 
+import io.outboxcdc.sql.TableName;
+
 import java.util.Optional;
 import java.util.Set;
 
@@ -96,8 +98,8 @@ public record ExpectedSlot(
         return isDiscovered() ? key() : database + "/" + Shard.of(slot).base();
     }
 
-    public TableId tableId() {
-        return TableId.parse(table);
+    public TableName tableId() {
+        return TableName.parse(table);
     }
 
     /** The pipeline as far as the monitor's own configuration describes it. */

@@ -1,5 +1,6 @@
 package io.outboxcdc.pipeline.model;
 
+import io.outboxcdc.sql.TableName;
 import io.outboxcdc.sql.internal.task.ConnectorDefaults;
 
 import java.util.ArrayList;
@@ -222,47 +223,47 @@ public record Pipeline(ConnectorSettings settings, List<Router> routers, boolean
     }
 
     /** The setting that keeps the connector from capturing the table. */
-    public Optional<String> excludedBy(TableId table) {
-        return settings.excludedBy("table", table.toString()).or(() -> settings.excludedBy("schema", table.schema()));
+    public Optional<String> excludedBy(TableName table) {
+        return settings.excludedBy("table", table.unquoted()).or(() -> settings.excludedBy("schema", table.schema()));
     }
 
     /** The setting that removes the column before the router sees it. */
-    public Optional<String> excludedBy(TableId table, String column) {
-        return settings.excludedBy("column", table + "." + column);
+    public Optional<String> excludedBy(TableName table, String column) {
+        return settings.excludedBy("column", table.unquoted() + "." + column);
     }
 
     /** The first router that accepts the table's changes, whether or not the connector captures them. */
-    public Optional<Router> routerOf(TableId table) {
+    public Optional<Router> routerOf(TableName table) {
         boolean signals = settings.list("signal.data.collection").stream()
-                .anyMatch(name -> name.replace("\"", "").equalsIgnoreCase(table.toString()));
+                .anyMatch(name -> name.replace("\"", "").equalsIgnoreCase(table.unquoted()));
         return routers.stream()
                 .filter(router -> router.stock() || !signals)
                 .filter(router -> router.stock()
-                        || router.options().matches(TABLES, table.toString()).orElse(true))
+                        || router.options().matches(TABLES, table.unquoted()).orElse(true))
                 .filter(router -> chain().reaches(router, table))
                 .findFirst();
     }
 
     /** Whether the table's rows are captured and routed, provided that the publication includes it. */
-    public boolean isOutbox(TableId table) {
+    public boolean isOutbox(TableName table) {
         return excludedBy(table).isEmpty() && routerOf(table).isPresent();
     }
 
     /** Whether an include list selects the table as an outbox. Without such a list only the publication selects tables. */
-    public boolean selects(TableId table) {
+    public boolean selects(TableName table) {
         return isOutbox(table)
                 && routerOf(table)
-                        .flatMap(router -> includeList(router).matches(TABLES, table.toString()))
+                        .flatMap(router -> includeList(router).matches(TABLES, table.unquoted()))
                         .orElse(false);
     }
 
     /** The outbox tables that the include lists spell out. Patterns, and the exact case of a name, need the catalog. */
-    public List<TableId> namedTables() {
+    public List<TableName> namedTables() {
         return routers.stream()
                 .flatMap(router -> includeList(router).patterns(TABLES).stream())
                 .map(LITERAL_TABLE::matcher)
                 .filter(Matcher::matches)
-                .map(name -> new TableId(name.group(1), name.group(2)))
+                .map(name -> new TableName(name.group(1), name.group(2)))
                 .filter(table -> routerOf(table).isPresent())
                 .distinct()
                 .toList();

@@ -1,6 +1,7 @@
 package io.outboxcdc.pipeline.model;
 
 import io.outboxcdc.pipeline.model.Transform.Input;
+import io.outboxcdc.sql.TableName;
 
 import java.util.LinkedHashMap;
 import java.util.List;
@@ -128,12 +129,12 @@ public record TransformChain(Pipeline pipeline) {
     }
 
     /** The transform that drops the table's changes before the router. */
-    public Optional<String> tableFilter(Router router, TableId table) {
+    public Optional<String> tableFilter(Router router, TableName table) {
         return changes(router, table).droppedBy();
     }
 
     /** Whether the table's changes can pass the earlier transforms and the router's predicate. */
-    boolean reaches(Router router, TableId table) {
+    boolean reaches(Router router, TableName table) {
         Destination changes = changes(router, table);
         Transform routing = new Transform(router.alias(), pipeline.settings());
         return changes.opaque().isPresent()
@@ -142,8 +143,8 @@ public record TransformChain(Pipeline pipeline) {
     }
 
     /** The table's changes as they arrive at the router. */
-    public Destination changes(Router router, TableId table) {
-        String name = (table.schema() + delimiter() + table.name()).replaceAll("[^\\w.-]", "_");
+    public Destination changes(Router router, TableName table) {
+        String name = (table.schema() + delimiter() + table.table()).replaceAll("[^\\w.-]", "_");
         return follow(before(router), pipeline.topicPrefix().orElse("*") + delimiter() + name, Input.CHANGE);
     }
 

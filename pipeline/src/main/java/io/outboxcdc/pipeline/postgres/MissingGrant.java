@@ -1,6 +1,6 @@
 package io.outboxcdc.pipeline.postgres;
 
-import io.outboxcdc.pipeline.model.TableId;
+import io.outboxcdc.sql.TableName;
 
 import java.sql.Connection;
 import java.sql.SQLException;
@@ -35,7 +35,7 @@ public final class MissingGrant {
         }
         String request = " Ask an administrator to run: ";
         if (denied.group(2).startsWith("\"") && denied.group(1).equals("database")) {
-            return request + "GRANT CONNECT ON DATABASE " + denied.group(2) + " TO " + TableId.quote(address.user())
+            return request + "GRANT CONNECT ON DATABASE " + denied.group(2) + " TO " + TableName.quote(address.user())
                     + ";";
         }
         try (Connection connection = address.connect()) {

@@ -1,6 +1,5 @@
 package io.outboxcdc.pipeline.postgres;
 
-import io.outboxcdc.pipeline.model.TableId;
 import io.outboxcdc.sql.TableName;
 import io.outboxcdc.sql.internal.task.Jdbc;
 import io.outboxcdc.sql.internal.task.Jdbc.RowMapper;
@@ -64,18 +63,18 @@ public final class Sql {
     }
 
     /** A bookkeeping table that the installation scripts create next to an outbox, such as {@code outbox_slot}. */
-    public static TableId related(TableId outbox, String suffix) {
-        return new TableId(outbox.schema(), outbox.name() + "_" + suffix);
+    public static TableName related(TableName outbox, String suffix) {
+        return outbox.related(suffix);
     }
 
     /** Whether the table exists and has this column, which tells our bookkeeping from an unrelated table of the same name. */
-    public static boolean exists(Connection connection, TableId table, String column) throws SQLException {
+    public static boolean exists(Connection connection, TableName table, String column) throws SQLException {
         return isTrue(
                 connection,
                 "SELECT true FROM pg_attribute JOIN pg_class c ON c.oid = attrelid JOIN pg_namespace n ON n.oid = relnamespace"
                         + " WHERE nspname = ? AND relname = ? AND attname = ?",
                 table.schema(),
-                table.name(),
+                table.table(),
                 column);
     }
 

@@ -2,7 +2,6 @@ package io.outboxcdc.pipeline.check;
 
 import io.outboxcdc.pipeline.check.finding.Finding;
 import io.outboxcdc.pipeline.model.Pipeline;
-import io.outboxcdc.pipeline.model.TableId;
 import io.outboxcdc.pipeline.postgres.catalog.Catalog;
 import io.outboxcdc.pipeline.postgres.catalog.Catalog.Publication;
 import io.outboxcdc.pipeline.postgres.catalog.Catalog.Role;
@@ -11,6 +10,7 @@ import io.outboxcdc.pipeline.postgres.catalog.CatalogTable.Column;
 import io.outboxcdc.pipeline.postgres.catalog.CatalogTable.Relation;
 import io.outboxcdc.pipeline.postgres.catalog.ReplicationSlot;
 import io.outboxcdc.pipeline.postgres.catalog.ServerSettings;
+import io.outboxcdc.sql.TableName;
 import org.junit.jupiter.api.Test;
 
 import java.util.ArrayList;
@@ -24,7 +24,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 /** States that a test server is hard to bring about, and how findings combine. */
 class DatabaseChecksTest {
 
-    private static final TableId OUTBOX = TableId.parse("outbox");
+    private static final TableName OUTBOX = TableName.parse("outbox");
 
     private Pipeline pipeline = Shipped.with("database.user=outbox_cdc");
     private List<Facts.Connector> connectors = List.of();

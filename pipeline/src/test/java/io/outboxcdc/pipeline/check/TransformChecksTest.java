@@ -4,7 +4,7 @@ import io.outboxcdc.pipeline.check.finding.Finding;
 import io.outboxcdc.pipeline.kafka.KafkaCluster;
 import io.outboxcdc.pipeline.model.ConnectorSettings;
 import io.outboxcdc.pipeline.model.Pipeline;
-import io.outboxcdc.pipeline.model.TableId;
+import io.outboxcdc.sql.TableName;
 import org.jspecify.annotations.Nullable;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -20,7 +20,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 class TransformChecksTest {
 
-    private static final TableId OUTBOX = TableId.parse("outbox");
+    private static final TableName OUTBOX = TableName.parse("outbox");
 
     @ParameterizedTest
     @CsvSource(delimiter = '|', textBlock = """

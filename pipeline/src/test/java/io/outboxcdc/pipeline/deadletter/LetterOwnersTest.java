@@ -1,7 +1,7 @@
 package io.outboxcdc.pipeline.deadletter;
 
-import io.outboxcdc.pipeline.model.TableId;
 import io.outboxcdc.pipeline.postgres.catalog.CatalogTable;
+import io.outboxcdc.sql.TableName;
 import org.apache.kafka.clients.consumer.ConsumerRecord;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
@@ -23,10 +23,10 @@ class LetterOwnersTest {
         "other.outbox_20260301, false"
     })
     void aLetterOfAPartitionBelongsToItsOutboxEvenAfterThePartitionIsDropped(String table, boolean own) {
-        TableId outbox = TableId.parse("app.outbox");
+        TableName outbox = TableName.parse("app.outbox");
         List<CatalogTable.Relation> tree = List.of(
                 new CatalogTable.Relation(outbox, true, true, true),
-                new CatalogTable.Relation(TableId.parse("archive.rest"), false, true, true));
+                new CatalogTable.Relation(TableName.parse("archive.rest"), false, true, true));
         LetterOwners owners = new LetterOwners(
                 List.of(outbox),
                 List.of(new CatalogTable(tree, List.of(), Optional.empty(), false, true, List.of(), false)));

@@ -1,5 +1,6 @@
 package io.outboxcdc.pipeline.model;
 
+import io.outboxcdc.sql.TableName;
 import org.junit.jupiter.api.Test;
 
 import java.util.HashMap;
@@ -28,11 +29,11 @@ class PipelineTest {
     void matchesIncludeListsAgainstWholeNamesIgnoringCase() {
         Pipeline pipeline = pipeline("table.include.list=t\\d{1\\,2}.outbox, public\\.outboxevent");
 
-        assertThat(pipeline.selects(TableId.parse("t12.outbox"))).isTrue();
-        assertThat(pipeline.selects(TableId.parse("\"OutboxEvent\""))).isTrue();
-        assertThat(pipeline.excludedBy(TableId.parse("t1.outbox_old"))).contains("table.include.list");
-        assertThat(pipeline.namedTables()).containsExactly(new TableId("public", "outboxevent"));
-        assertThat(pipeline().selects(TableId.parse("orders"))).isFalse();
+        assertThat(pipeline.selects(TableName.parse("t12.outbox"))).isTrue();
+        assertThat(pipeline.selects(TableName.parse("\"OutboxEvent\""))).isTrue();
+        assertThat(pipeline.excludedBy(TableName.parse("t1.outbox_old"))).contains("table.include.list");
+        assertThat(pipeline.namedTables()).containsExactly(new TableName("public", "outboxevent"));
+        assertThat(pipeline().selects(TableName.parse("orders"))).isFalse();
     }
 
     @Test
@@ -44,7 +45,7 @@ class PipelineTest {
                 "predicates.p.type=org.apache.kafka.connect.transforms.predicates.TopicNameMatches",
                 "predicates.p.pattern=shop.public.outbox");
 
-        assertThat(pipeline.namedTables()).containsExactly(new TableId("public", "outbox"));
+        assertThat(pipeline.namedTables()).containsExactly(new TableName("public", "outbox"));
     }
 
     @Test
@@ -92,7 +93,7 @@ class PipelineTest {
                 "signal.data.collection",
                 "public.commands"));
 
-        assertThat(everyTable.isOutbox(new TableId("public", "commands"))).isFalse();
-        assertThat(everyTable.isOutbox(new TableId("public", "outbox"))).isTrue();
+        assertThat(everyTable.isOutbox(new TableName("public", "commands"))).isFalse();
+        assertThat(everyTable.isOutbox(new TableName("public", "outbox"))).isTrue();
     }
 }

@@ -31,10 +31,9 @@ import io.outboxcdc.pipeline.postgres.catalog.Catalog;
 import io.outboxcdc.pipeline.postgres.catalog.ReplicationSlot;
 import io.outboxcdc.pipeline.postgres.catalog.ServerSettings;
 import io.outboxcdc.pipeline.postgres.slot.ComparisonMark;
-import io.outboxcdc.pipeline.postgres.slot.Lsn;
 import io.outboxcdc.pipeline.postgres.slot.PublicationChange;
 import io.outboxcdc.pipeline.postgres.slot.SlotHarms;
-import org.postgresql.replication.LogSequenceNumber;
+import io.outboxcdc.sql.internal.task.Lsn;
 
 import java.time.Duration;
 import java.time.Instant;
@@ -242,8 +241,8 @@ final class Engine {
                         false,
                         false,
                         false,
-                        Optional.of(LogSequenceNumber.valueOf(sample.restart())),
-                        Optional.of(LogSequenceNumber.valueOf(sample.confirmed()))),
+                        Optional.of(new Lsn(sample.restart())),
+                        Optional.of(new Lsn(sample.confirmed()))),
                 "reserved",
                 limit.stream().map(bytes -> bytes - sample.retained()).findAny(),
                 0,

@@ -2,9 +2,9 @@ package io.outboxcdc.it.sql.checks;
 
 import io.outboxcdc.it.sql.fixture.EachPostgresVersion;
 import io.outboxcdc.pipeline.model.Pipeline;
-import io.outboxcdc.pipeline.model.TableId;
 import io.outboxcdc.pipeline.postgres.catalog.Catalog;
 import io.outboxcdc.pipeline.postgres.catalog.CatalogReader;
+import io.outboxcdc.sql.TableName;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
@@ -52,8 +52,8 @@ class CatalogReaderIT extends EachPostgresVersion {
         try (Connection connection = database.connect()) {
             Catalog catalog = new CatalogReader(connection).read(capturing("public.events,public.part,public.gone"));
 
-            assertThat(catalog.tables()).extracting(table -> table.id().name()).containsExactly("Events", "log");
-            assertThat(catalog.missingTables()).containsExactly(TableId.parse("gone"));
+            assertThat(catalog.tables()).extracting(table -> table.id().table()).containsExactly("Events", "log");
+            assertThat(catalog.missingTables()).containsExactly(TableName.parse("gone"));
         }
     }
 

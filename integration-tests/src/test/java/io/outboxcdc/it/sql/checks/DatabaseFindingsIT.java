@@ -8,10 +8,10 @@ import io.outboxcdc.pipeline.check.Checks;
 import io.outboxcdc.pipeline.check.Facts;
 import io.outboxcdc.pipeline.check.finding.Finding;
 import io.outboxcdc.pipeline.model.Pipeline;
-import io.outboxcdc.pipeline.model.TableId;
 import io.outboxcdc.pipeline.postgres.catalog.Catalog;
 import io.outboxcdc.pipeline.postgres.catalog.CatalogReader;
 import io.outboxcdc.sql.SqlScripts;
+import io.outboxcdc.sql.TableName;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.postgresql.replication.PGReplicationStream;
@@ -209,7 +209,7 @@ class DatabaseFindingsIT extends EachPostgresVersion {
     private static List<Finding> check(Connection connection, Map<String, String> changes, Facts facts)
             throws SQLException {
         Pipeline pipeline = shipped(changes);
-        Catalog catalog = new CatalogReader(connection).read(pipeline, new TableId("public", "outbox"));
+        Catalog catalog = new CatalogReader(connection).read(pipeline, new TableName("public", "outbox"));
         List<Finding> ofTheFile = Checks.run(pipeline, facts);
         return Checks.run(pipeline, facts.with(catalog)).stream()
                 .filter(finding -> !ofTheFile.contains(finding) && !SERVER_ADVICE.contains(finding.code()))

@@ -91,7 +91,7 @@ class LargeCatalogIT extends AuditedDatabase {
 
         try (Connection connection = database.connect()) {
             assertThat(new CatalogReader(connection).outboxTables(Pipeline.of(connector)))
-                    .extracting(table -> table.id().name())
+                    .extracting(table -> table.id().table())
                     .containsExactlyInAnyOrder(tables.split(" ", -1));
         }
     }

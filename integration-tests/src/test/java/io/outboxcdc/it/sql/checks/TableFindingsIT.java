@@ -2,9 +2,9 @@ package io.outboxcdc.it.sql.checks;
 
 import io.outboxcdc.it.sql.fixture.EachPostgresVersion;
 import io.outboxcdc.pipeline.check.finding.Finding;
-import io.outboxcdc.pipeline.model.TableId;
 import io.outboxcdc.pipeline.postgres.table.TableFindings;
 import io.outboxcdc.sql.SqlScripts;
+import io.outboxcdc.sql.TableName;
 import org.junit.jupiter.api.Test;
 
 import java.sql.Connection;
@@ -84,7 +84,7 @@ class TableFindingsIT extends EachPostgresVersion {
 
     private List<Finding> findings(String table) throws SQLException {
         try (Connection connection = database.connect("outbox_monitor")) {
-            return TableFindings.read(connection, TableId.parse(table), "outbox");
+            return TableFindings.read(connection, TableName.parse(table), "outbox");
         }
     }
 }

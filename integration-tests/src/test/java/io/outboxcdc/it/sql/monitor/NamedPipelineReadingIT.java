@@ -5,11 +5,11 @@ import io.outboxcdc.health.state.PendingReplay;
 import io.outboxcdc.it.fixture.TestMonitors;
 import io.outboxcdc.it.sql.fixture.EachPostgresVersion;
 import io.outboxcdc.pipeline.model.ExpectedSlot;
-import io.outboxcdc.pipeline.postgres.slot.Lsn;
 import io.outboxcdc.pipeline.postgres.slot.SlotRegistration;
 import io.outboxcdc.sql.PipelineNames;
 import io.outboxcdc.sql.SqlScripts;
 import io.outboxcdc.sql.TableName;
+import io.outboxcdc.sql.internal.task.Lsn;
 import org.junit.jupiter.api.Test;
 
 import java.sql.SQLException;

@@ -6,8 +6,8 @@ import io.outboxcdc.it.fixture.TestMonitors;
 import io.outboxcdc.it.sql.fixture.EachPostgresVersion;
 import io.outboxcdc.pipeline.model.ExpectedSlot;
 import io.outboxcdc.pipeline.model.Pipeline;
-import io.outboxcdc.pipeline.model.TableId;
 import io.outboxcdc.sql.SqlScripts;
+import io.outboxcdc.sql.TableName;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
@@ -39,7 +39,7 @@ class OwnTableBesideOutboxIT extends EachPostgresVersion {
         database.run("ALTER PUBLICATION outbox DROP TABLE outbox");
 
         assertThat(read("outbox", "public.outbx").catalog().tables())
-                .anyMatch(table -> table.id().equals(TableId.parse("outbox")));
+                .anyMatch(table -> table.id().equals(TableName.parse("outbox")));
     }
 
     private PublicationFacts read(String name, String table) {

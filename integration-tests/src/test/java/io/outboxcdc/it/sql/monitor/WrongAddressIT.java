@@ -13,8 +13,8 @@ import io.outboxcdc.pipeline.binding.FoundCluster;
 import io.outboxcdc.pipeline.binding.Misdirection;
 import io.outboxcdc.pipeline.binding.PipelineIdentity;
 import io.outboxcdc.pipeline.binding.RecordedCluster;
-import io.outboxcdc.pipeline.model.TableId;
 import io.outboxcdc.sql.SqlScripts;
+import io.outboxcdc.sql.TableName;
 import io.outboxcdc.sql.internal.task.ServerIdentity;
 import org.junit.jupiter.api.AutoClose;
 import org.junit.jupiter.api.BeforeEach;
@@ -247,7 +247,7 @@ class WrongAddressIT extends EachPostgresVersion {
 
     private Optional<Misdirection> compare(String slot, String cluster, String... absentTopicIds) throws SQLException {
         try (Connection connection = database.connect("outbox_monitor")) {
-            return RecordedCluster.read(connection, List.of(slot), List.of(TableId.parse("outbox")))
+            return RecordedCluster.read(connection, List.of(slot), List.of(TableName.parse("outbox")))
                     .flatMap(recorded -> PipelineIdentity.ofKafka(
                             recorded,
                             new FoundCluster(cluster, Set.of(absentTopicIds)),

@@ -1,8 +1,8 @@
 package io.outboxcdc.it.sql.recovery;
 
 import io.outboxcdc.it.sql.fixture.EachPostgresVersion;
-import io.outboxcdc.pipeline.model.TableId;
 import io.outboxcdc.pipeline.postgres.slot.ComparisonMark;
+import io.outboxcdc.sql.TableName;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
@@ -15,7 +15,7 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 @Tag("ci")
 class ComparisonMarkIT extends EachPostgresVersion {
-    private static final TableId TABLE = new TableId("Billing", "Out box");
+    private static final TableName TABLE = new TableName("Billing", "Out box");
 
     @Test
     void theOwnerWritesAMarkPerSlotThatAnyRoleReadsAndOtherCommentsStay() throws SQLException {

@@ -10,14 +10,14 @@ import io.outboxcdc.it.sql.fixture.Upkeep;
 import io.outboxcdc.pipeline.connect.offset.OffsetCheck;
 import io.outboxcdc.pipeline.connect.reader.ConnectReader;
 import io.outboxcdc.pipeline.model.Pipeline;
-import io.outboxcdc.pipeline.model.TableId;
 import io.outboxcdc.pipeline.postgres.catalog.ReplicationSlot;
-import io.outboxcdc.pipeline.postgres.slot.Lsn;
 import io.outboxcdc.pipeline.postgres.slot.SlotRegistrations;
 import io.outboxcdc.router.internal.connector.acks.Logs;
 import io.outboxcdc.router.internal.connector.acks.LossDetector;
 import io.outboxcdc.router.internal.connector.continuity.ContinuityGuard;
+import io.outboxcdc.sql.TableName;
 import io.outboxcdc.sql.internal.task.Jdbc;
+import io.outboxcdc.sql.internal.task.Lsn;
 import org.apache.kafka.common.TopicPartition;
 import org.apache.kafka.connect.errors.ConnectException;
 import org.apache.kafka.connect.errors.RetriableException;
@@ -26,7 +26,6 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.ValueSource;
-import org.postgresql.replication.LogSequenceNumber;
 
 import java.sql.Connection;
 import java.sql.SQLException;
@@ -251,14 +250,14 @@ class GapRuleIT extends EachPostgresVersion {
     }
 
     private boolean toolsFindGap(Map<String, String> settings, Map<String, ?> offset, Lsn slot) throws SQLException {
-        Optional<LogSequenceNumber> at = Optional.of(LogSequenceNumber.valueOf(slot.position()));
+        Optional<Lsn> at = Optional.of(new Lsn(slot.position()));
         try (Connection connection = database.connect()) {
             return new OffsetCheck(
                             "outbox",
                             Pipeline.of(settings),
                             Optional.of(new ReplicationSlot(
                                     "pgoutput", database.name(), Optional.empty(), "", false, false, false, at, at)),
-                            SlotRegistrations.read(connection, TableId.parse("outbox"), "outbox"),
+                            SlotRegistrations.read(connection, TableName.parse("outbox"), "outbox"),
                             offset.isEmpty()
                                     ? Optional.empty()
                                     : Optional.of(ConnectReader.offset(new ObjectMapper().valueToTree(offset))),

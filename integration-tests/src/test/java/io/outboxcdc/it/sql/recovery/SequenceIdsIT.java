@@ -1,7 +1,6 @@
 package io.outboxcdc.it.sql.recovery;
 
 import io.outboxcdc.delivery.rule.Rewind;
-import io.outboxcdc.delivery.table.OutboxTables;
 import io.outboxcdc.delivery.table.UnfinishedList;
 import io.outboxcdc.it.sql.fixture.AuditedDatabase;
 import io.outboxcdc.operations.recovery.listing.ListWriter;
@@ -11,6 +10,7 @@ import io.outboxcdc.operations.recovery.selection.PriorEvidence;
 import io.outboxcdc.operations.recovery.selection.Selected;
 import io.outboxcdc.pipeline.operation.ProgressLog;
 import io.outboxcdc.sql.SqlScripts;
+import io.outboxcdc.sql.TableName;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -180,7 +180,7 @@ class SequenceIdsIT extends AuditedDatabase {
     }
 
     private MissingEvents missing(Connection connection, Optional<Rewind> rewind) throws Exception {
-        Optional<UnfinishedList> list = UnfinishedList.find(connection, List.of(OutboxTables.DEFAULT_TABLE), "outbox");
+        Optional<UnfinishedList> list = UnfinishedList.find(connection, List.of(TableName.OUTBOX), "outbox");
         return kafka.selection(connection, connector, new PriorEvidence(true, list, Optional.empty(), rewind))
                 .compare(Optional.empty())
                 .missingEvents(AbsencePolicy.of(AbsencePolicy.Mode.MANUAL));

@@ -4,10 +4,10 @@ import io.outboxcdc.it.sql.fixture.EachPostgresVersion;
 import io.outboxcdc.it.sql.fixture.Events;
 import io.outboxcdc.it.sql.fixture.TestDatabase;
 import io.outboxcdc.it.sql.fixture.Upkeep;
-import io.outboxcdc.pipeline.model.TableId;
 import io.outboxcdc.pipeline.postgres.slot.ComparisonMark;
 import io.outboxcdc.pipeline.postgres.slot.PublicationChange;
 import io.outboxcdc.sql.SqlScripts;
+import io.outboxcdc.sql.TableName;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -24,7 +24,7 @@ import static org.assertj.core.api.Assumptions.assumeThat;
 @Tag("ci")
 class UnpublishedRowsIT extends EachPostgresVersion {
 
-    private static final TableId OUTBOX = new TableId("public", "outbox");
+    private static final TableName OUTBOX = new TableName("public", "outbox");
 
     /** Each line has the partitioning, what the slot's publication is for, the first version, a fault, and its correction. */
     @ParameterizedTest

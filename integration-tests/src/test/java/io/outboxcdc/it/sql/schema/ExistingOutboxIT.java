@@ -6,8 +6,8 @@ import io.outboxcdc.pipeline.check.Facts;
 import io.outboxcdc.pipeline.check.finding.Finding;
 import io.outboxcdc.pipeline.model.ColumnRole;
 import io.outboxcdc.pipeline.model.Pipeline;
-import io.outboxcdc.pipeline.model.TableId;
 import io.outboxcdc.pipeline.postgres.catalog.CatalogReader;
+import io.outboxcdc.sql.TableName;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -63,7 +63,7 @@ class ExistingOutboxIT extends EachPostgresVersion {
                 "CREATE TABLE %s (%s PRIMARY KEY, %s, %s, %s, %s)".formatted(table, id, type, key, payload, time));
         publish("ALL TABLES");
         config.put("connector.class", "io.outboxcdc.router.OutboxConnector");
-        config.put("table.include.list", TableId.parse(table).toString());
+        config.put("table.include.list", TableName.parse(table).unquoted());
         Map.of(
                         ColumnRole.ID,
                         id,
@@ -80,7 +80,9 @@ class ExistingOutboxIT extends EachPostgresVersion {
         assertThat(findings()).as(framework).isEmpty();
 
         config.put("transforms.o.table.field.event.id", "ID");
-        assertThat(findings()).containsExactly("ERROR COLUMN_MISSING table " + TableId.parse(table));
+        assertThat(findings())
+                .containsExactly(
+                        "ERROR COLUMN_MISSING table " + TableName.parse(table).unquoted());
     }
 
     @Test

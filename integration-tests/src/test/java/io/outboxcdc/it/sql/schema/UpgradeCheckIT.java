@@ -3,7 +3,6 @@ package io.outboxcdc.it.sql.schema;
 import io.outboxcdc.it.fixture.CommandResult;
 import io.outboxcdc.it.fixture.Outboxctl;
 import io.outboxcdc.it.sql.fixture.EachPostgresVersion;
-import io.outboxcdc.pipeline.model.TableId;
 import io.outboxcdc.pipeline.postgres.table.AuditReading;
 import io.outboxcdc.relay.database.OutboxLayout;
 import io.outboxcdc.relay.database.Statements;
@@ -158,7 +157,7 @@ class UpgradeCheckIT extends EachPostgresVersion {
 
     private String auditObstacle() throws SQLException {
         try (Connection connection = database.connect("outbox_monitor")) {
-            return AuditReading.read(connection, List.of(TableId.parse("public.outbox")), "outbox")
+            return AuditReading.read(connection, List.of(TableName.parse("public.outbox")), "outbox")
                     .obstacle();
         }
     }

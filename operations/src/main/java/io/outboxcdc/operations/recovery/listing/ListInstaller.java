@@ -3,9 +3,9 @@ package io.outboxcdc.operations.recovery.listing;
 import io.outboxcdc.delivery.table.ListTables;
 import io.outboxcdc.delivery.table.OutboxTables;
 import io.outboxcdc.operations.replay.SideTable;
-import io.outboxcdc.pipeline.model.TableId;
 import io.outboxcdc.pipeline.postgres.AdvisoryLock;
 import io.outboxcdc.pipeline.postgres.Sql;
+import io.outboxcdc.sql.TableName;
 
 import java.sql.Connection;
 import java.sql.SQLException;
@@ -22,7 +22,7 @@ final class ListInstaller {
     /** Creates the objects in the caller's transaction, unless they exist. */
     static void install(Connection connection, ListTables tables, OutboxTables captured) throws SQLException {
         // The shards of a pipeline can be recovered at the same time.
-        new AdvisoryLock("outboxctl " + tables.lists()).acquireForTransaction(connection);
+        new AdvisoryLock("outboxctl " + tables.lists().unquoted()).acquireForTransaction(connection);
         if (tables.exist(connection)) {
             return;
         }
@@ -36,7 +36,7 @@ final class ListInstaller {
         for (String function : List.of("_open", "_rows", "_end")) {
             Sql.execute(connection, "ALTER FUNCTION " + tables.name(function).sql() + " OWNER TO " + owner);
         }
-        for (TableId table : List.of(tables.pages(), tables.lists())) {
+        for (TableName table : List.of(tables.pages(), tables.lists())) {
             SideTable.keepUnpublished(connection, table, captured);
             SideTable.adopt(connection, table, tables.outbox());
         }

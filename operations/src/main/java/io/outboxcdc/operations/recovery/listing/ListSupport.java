@@ -125,7 +125,7 @@ public record ListSupport(Connection connection, OutboxTables captured) {
             ListInstaller.install(connection, tables, captured);
             return Optional.empty();
         } catch (SQLException e) {
-            return Optional.of("table " + tables.lists() + " cannot be created: " + SqlErrors.firstLine(e));
+            return Optional.of("table " + tables.lists().unquoted() + " cannot be created: " + SqlErrors.firstLine(e));
         } finally {
             Sql.endTransaction(connection);
         }

@@ -10,8 +10,8 @@ import io.outboxcdc.pipeline.model.ColumnRole;
 import io.outboxcdc.pipeline.operation.ProgressLog;
 import io.outboxcdc.pipeline.postgres.Sql;
 import io.outboxcdc.pipeline.postgres.catalog.CatalogTable;
-import io.outboxcdc.pipeline.postgres.slot.Lsn;
 import io.outboxcdc.sql.internal.task.ListPosition;
+import io.outboxcdc.sql.internal.task.Lsn;
 
 import java.sql.Connection;
 import java.sql.SQLException;
@@ -135,6 +135,6 @@ public final class ListWriter {
                 outbox.timeColumn().map(CatalogTable.Column::name).orElse(null),
                 publication,
                 outbox.id().schema(),
-                outbox.id().name());
+                outbox.id().table());
     }
 }

@@ -2,9 +2,9 @@ package io.outboxcdc.operations.recovery.selection;
 
 import io.outboxcdc.delivery.table.MappedTable;
 import io.outboxcdc.operations.replay.RowOrder;
-import io.outboxcdc.pipeline.model.TableId;
 import io.outboxcdc.pipeline.postgres.Sql;
 import io.outboxcdc.pipeline.postgres.table.HoldTables;
+import io.outboxcdc.sql.TableName;
 
 import java.sql.Connection;
 import java.sql.SQLException;
@@ -14,7 +14,7 @@ import java.util.List;
 import java.util.Map;
 
 /** Divides undelivered events between a recovery and the connector's holds. It works on a copy of the hold tables, without payloads. */
-record HeldRows(SelectionScope scope, List<TableId> outboxes) {
+record HeldRows(SelectionScope scope, List<TableName> outboxes) {
     private static final String CREATE = """
             DROP TABLE IF EXISTS pg_temp.hold_copy CASCADE;
             CREATE TEMPORARY TABLE hold_copy (
@@ -61,10 +61,10 @@ record HeldRows(SelectionScope scope, List<TableId> outboxes) {
     /** Copies the holds as they are now. */
     static HeldRows of(SelectionScope scope) throws SQLException {
         Connection connection = scope.connection();
-        List<TableId> outboxes = HoldTables.of(connection, MappedTable.ids(scope.tables()), false)
+        List<TableName> outboxes = HoldTables.of(connection, MappedTable.ids(scope.tables()), false)
                 .outboxes();
         Sql.execute(connection, CREATE);
-        for (TableId outbox : outboxes) {
+        for (TableName outbox : outboxes) {
             Sql.execute(
                     connection,
                     COPY.formatted(
@@ -80,7 +80,7 @@ record HeldRows(SelectionScope scope, List<TableId> outboxes) {
 
     /** Whether a task has started to hold for the slot, and the settings still let it. */
     boolean areInUse() throws SQLException {
-        for (TableId outbox : outboxes) {
+        for (TableName outbox : outboxes) {
             String reader = "SELECT FROM " + Sql.related(outbox, "hold_reader").sql() + " WHERE slot_name = ?";
             if (Sql.hasRows(scope.connection(), reader, scope.slot())) {
                 return scope.outbox().pipeline().mayHold();
@@ -96,7 +96,7 @@ record HeldRows(SelectionScope scope, List<TableId> outboxes) {
     /** Decides which holds end, given what Kafka has and what is queued. */
     HoldChanges settle() throws SQLException {
         Connection connection = scope.connection();
-        Map<TableId, List<Long>> deleted = new HashMap<>();
+        Map<TableName, List<Long>> deleted = new HashMap<>();
         if (exist()) {
             Sql.execute(connection, RELEASED);
             Sql.execute(connection, UNCOMMITTED);

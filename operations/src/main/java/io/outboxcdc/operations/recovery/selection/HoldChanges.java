@@ -1,7 +1,7 @@
 package io.outboxcdc.operations.recovery.selection;
 
-import io.outboxcdc.pipeline.model.TableId;
 import io.outboxcdc.pipeline.postgres.Sql;
+import io.outboxcdc.sql.TableName;
 
 import java.sql.Connection;
 import java.sql.SQLException;
@@ -9,10 +9,10 @@ import java.util.List;
 import java.util.Map;
 
 /** The entries of each outbox's hold table that a recovery deletes, because their events were released or are replayed. */
-public record HoldChanges(Map<TableId, List<Long>> deleted) {
+public record HoldChanges(Map<TableName, List<Long>> deleted) {
     /** Deletes them in the caller's transaction. The connector must have been stopped before they were selected. */
     public void apply(Connection connection) throws SQLException {
-        for (Map.Entry<TableId, List<Long>> outbox : deleted.entrySet()) {
+        for (Map.Entry<TableName, List<Long>> outbox : deleted.entrySet()) {
             Sql.execute(
                     connection,
                     "DELETE FROM " + Sql.related(outbox.getKey(), "held").sql() + " WHERE entry = ANY (?)",

@@ -1,10 +1,10 @@
 package io.outboxcdc.operations.recovery.selection;
 
 import io.outboxcdc.delivery.table.MappedTable;
-import io.outboxcdc.pipeline.model.TableId;
 import io.outboxcdc.pipeline.postgres.Sql;
 import io.outboxcdc.pipeline.postgres.slot.SlotRegistration;
 import io.outboxcdc.pipeline.postgres.slot.SlotRegistrations;
+import io.outboxcdc.sql.TableName;
 
 import java.sql.SQLException;
 import java.time.Instant;
@@ -30,8 +30,8 @@ record Registrations(SelectionScope scope) {
      */
     Optional<Instant> completeSince(long position) throws SQLException {
         List<Instant> times = new ArrayList<>();
-        for (TableId outbox : registered()) {
-            TableId log = Sql.related(outbox, "slot_log");
+        for (TableName outbox : registered()) {
+            TableName log = Sql.related(outbox, "slot_log");
             if (Sql.exists(scope.connection(), log, "to_lsn")) {
                 times.addAll(Sql.list(
                         scope.connection(),
@@ -46,7 +46,7 @@ record Registrations(SelectionScope scope) {
     }
 
     boolean lostByKafka() throws SQLException {
-        for (TableId outbox : registered()) {
+        for (TableName outbox : registered()) {
             if (SlotRegistrations.read(scope.connection(), outbox, scope.slot())
                     .filter(SlotRegistration::lostByKafka)
                     .isPresent()) {
@@ -59,7 +59,7 @@ record Registrations(SelectionScope scope) {
     /** Since when the pipeline has had a slot, through all recoveries; empty if that is unknown. */
     Optional<Instant> firstRegistered() throws SQLException {
         List<Instant> times = new ArrayList<>();
-        for (TableId outbox : registered()) {
+        for (TableName outbox : registered()) {
             times.addAll(Sql.list(
                     scope.connection(),
                     FIRST_REGISTERED.formatted(Sql.related(outbox, "slot").sql()),
@@ -69,9 +69,9 @@ record Registrations(SelectionScope scope) {
         return times.stream().min(Instant::compareTo);
     }
 
-    private List<TableId> registered() throws SQLException {
-        List<TableId> outboxes = new ArrayList<>();
-        for (TableId outbox : MappedTable.ids(scope.tables())) {
+    private List<TableName> registered() throws SQLException {
+        List<TableName> outboxes = new ArrayList<>();
+        for (TableName outbox : MappedTable.ids(scope.tables())) {
             if (Sql.exists(scope.connection(), Sql.related(outbox, "slot"), "registered_lsn")) {
                 outboxes.add(outbox);
             }

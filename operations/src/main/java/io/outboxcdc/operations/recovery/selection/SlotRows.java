@@ -4,8 +4,8 @@ import io.outboxcdc.delivery.table.MappedTable;
 import io.outboxcdc.delivery.table.Transactions;
 import io.outboxcdc.operations.replay.ReplayQueue;
 import io.outboxcdc.pipeline.model.ColumnRole;
-import io.outboxcdc.pipeline.model.TableId;
 import io.outboxcdc.pipeline.postgres.Sql;
+import io.outboxcdc.sql.TableName;
 
 import java.sql.Connection;
 import java.sql.SQLException;
@@ -54,7 +54,7 @@ public final class SlotRows {
     private final Connection connection;
     private final List<MappedTable> tables;
     private final boolean uniqueIds;
-    private final Map<TableId, String> idTypes = new HashMap<>();
+    private final Map<TableName, String> idTypes = new HashMap<>();
     private final List<Row> batch = new ArrayList<>();
 
     SlotRows(SelectionScope scope, boolean mayHaveReusedIds) throws SQLException {

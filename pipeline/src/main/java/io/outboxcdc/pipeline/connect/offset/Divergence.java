@@ -1,7 +1,7 @@
 package io.outboxcdc.pipeline.connect.offset;
 
 import io.outboxcdc.pipeline.check.finding.Finding;
-import io.outboxcdc.pipeline.postgres.slot.Lsn;
+import io.outboxcdc.sql.internal.task.Lsn;
 
 import java.time.Instant;
 import java.time.temporal.ChronoUnit;

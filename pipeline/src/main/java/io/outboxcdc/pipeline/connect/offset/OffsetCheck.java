@@ -2,9 +2,9 @@ package io.outboxcdc.pipeline.connect.offset;
 
 import io.outboxcdc.pipeline.model.Pipeline;
 import io.outboxcdc.pipeline.postgres.catalog.ReplicationSlot;
-import io.outboxcdc.pipeline.postgres.slot.Lsn;
 import io.outboxcdc.pipeline.postgres.slot.SlotRegistration;
 import io.outboxcdc.sql.internal.task.GapRule;
+import io.outboxcdc.sql.internal.task.Lsn;
 import io.outboxcdc.sql.internal.task.SlotRow;
 
 import java.util.Optional;
@@ -86,7 +86,7 @@ public record OffsetCheck(
                 || offset.filter(StoredOffset::slotMayLead).isPresent();
         Optional<SlotRow> row = registration.map(SlotRegistration::row);
         long stored = offset.flatMap(StoredOffset::farthest).map(Lsn::position).orElse(0L);
-        return slot.flatMap(Lsn::confirmed)
+        return slot.flatMap(ReplicationSlot::confirmed)
                 .map(confirmed -> new GapRule(
                         connector, confirmed.position(), stored, row, GapRule.Kafka.recordedIn(row), mayLead));
     }

@@ -1,7 +1,7 @@
 package io.outboxcdc.pipeline.connect.offset;
 
 import io.outboxcdc.pipeline.model.Pipeline;
-import io.outboxcdc.pipeline.postgres.slot.Lsn;
+import io.outboxcdc.sql.internal.task.Lsn;
 import io.outboxcdc.sql.internal.task.Safeguard;
 
 import java.time.Instant;

@@ -1,6 +1,6 @@
 package io.outboxcdc.pipeline.postgres.catalog;
 
-import io.outboxcdc.pipeline.model.TableId;
+import io.outboxcdc.sql.TableName;
 
 import java.util.List;
 import java.util.Optional;
@@ -18,7 +18,7 @@ public record Catalog(
         String encoding,
         ServerSettings server,
         List<CatalogTable> tables,
-        List<TableId> missingTables,
+        List<TableName> missingTables,
         Optional<Publication> publication,
         Optional<ReplicationSlot> slot,
         Optional<Role> role,

@@ -1,12 +1,12 @@
 package io.outboxcdc.pipeline.postgres.catalog;
 
 import io.outboxcdc.pipeline.model.Pipeline;
-import io.outboxcdc.pipeline.model.TableId;
 import io.outboxcdc.pipeline.postgres.Sql;
 import io.outboxcdc.pipeline.postgres.catalog.Catalog.Publication;
 import io.outboxcdc.pipeline.postgres.catalog.Catalog.Role;
 import io.outboxcdc.pipeline.postgres.catalog.CatalogTable.Column;
 import io.outboxcdc.pipeline.postgres.catalog.CatalogTable.Relation;
+import io.outboxcdc.sql.TableName;
 import io.outboxcdc.sql.internal.task.Jdbc.RowMapper;
 
 import java.sql.Connection;
@@ -33,7 +33,7 @@ public final class CatalogReader {
     }
 
     /** Reads everything that the checks need. The {@code expected} tables count as outboxes whatever the connector captures. */
-    public Catalog read(Pipeline pipeline, TableId... expected) throws SQLException {
+    public Catalog read(Pipeline pipeline, TableName... expected) throws SQLException {
         TableSelection selection = new TableSelection(pipeline, List.of(expected));
         List<CatalogTable> tables = tables(selection);
         String slot = pipeline.slot().orElse("");
@@ -74,7 +74,7 @@ public final class CatalogReader {
     }
 
     /** One table, or the root of a partition. The publication need not exist. */
-    public Optional<CatalogTable> table(TableId id, String publication) throws SQLException {
+    public Optional<CatalogTable> table(TableName id, String publication) throws SQLException {
         return tables(new TableSelection(Pipeline.withoutConnector("", publication), List.of(id))).stream()
                 .findFirst();
     }
@@ -85,18 +85,21 @@ public final class CatalogReader {
     }
 
     /** Whether the table exists and this role may select all its columns. */
-    public boolean isReadable(TableId id) throws SQLException {
-        return Sql.hasRows(connection, CatalogSql.READABLE, id.schema(), id.name());
+    public boolean isReadable(TableName id) throws SQLException {
+        return Sql.hasRows(connection, CatalogSql.READABLE, id.schema(), id.table());
     }
 
     /** The tables that were added to a publication by name. */
-    public List<TableId> publishedTables(String publication) throws SQLException {
+    public List<TableName> publishedTables(String publication) throws SQLException {
         return Sql.list(
-                connection, CatalogSql.PUBLISHED, row -> new TableId(row.getString(1), row.getString(2)), publication);
+                connection,
+                CatalogSql.PUBLISHED,
+                row -> new TableName(row.getString(1), row.getString(2)),
+                publication);
     }
 
     /** Whether the table exists and the polling relay publishes it. */
-    public boolean isOfRelay(TableId id) throws SQLException {
+    public boolean isOfRelay(TableName id) throws SQLException {
         return table(id, "").filter(CatalogTable::ofRelay).isPresent();
     }
 
@@ -132,7 +135,7 @@ public final class CatalogReader {
     }
 
     private static Relation relation(ResultSet row) throws SQLException {
-        TableId id = new TableId(row.getString("nspname"), row.getString("relname"));
+        TableName id = new TableName(row.getString("nspname"), row.getString("relname"));
         return new Relation(id, row.getBoolean("partitioned"), row.getBoolean("logged"), row.getBoolean("published"));
     }
 

@@ -2,7 +2,7 @@ package io.outboxcdc.pipeline.postgres.catalog;
 
 import io.outboxcdc.pipeline.model.Pipeline;
 import io.outboxcdc.pipeline.model.Router;
-import io.outboxcdc.pipeline.model.TableId;
+import io.outboxcdc.sql.TableName;
 
 import java.util.List;
 import java.util.Optional;
@@ -30,7 +30,7 @@ public record CatalogTable(
      *
      * @param published whether the publication includes it or an ancestor
      */
-    public record Relation(TableId id, boolean partitioned, boolean logged, boolean published) {}
+    public record Relation(TableName id, boolean partitioned, boolean logged, boolean published) {}
 
     /**
      * A column.
@@ -54,7 +54,7 @@ public record CatalogTable(
         return relations.get(0);
     }
 
-    public TableId id() {
+    public TableName id() {
         return root().id();
     }
 

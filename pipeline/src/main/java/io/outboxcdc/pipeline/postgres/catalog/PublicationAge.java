@@ -1,8 +1,8 @@
 package io.outboxcdc.pipeline.postgres.catalog;
 
-import io.outboxcdc.pipeline.model.TableId;
 import io.outboxcdc.pipeline.postgres.Sql;
 import io.outboxcdc.pipeline.postgres.catalog.Catalog.Publication;
+import io.outboxcdc.sql.TableName;
 
 import java.sql.Connection;
 import java.sql.SQLException;
@@ -46,7 +46,7 @@ final class PublicationAge {
     static Publication review(Publication found, Connection connection, String slot, List<CatalogTable> tables)
             throws SQLException {
         for (CatalogTable table : tables) {
-            TableId registry = Sql.related(table.id(), "slot");
+            TableName registry = Sql.related(table.id(), "slot");
             if (new CatalogReader(connection).isReadable(registry)
                     && Sql.hasRows(connection, REGISTRY, registry.sql())) {
                 Optional<Boolean> later = Sql.first(
@@ -70,7 +70,7 @@ final class PublicationAge {
         for (CatalogTable table : tables) {
             for (CatalogTable.Relation leaf : table.leaves()) {
                 if (Sql.hasRows(
-                        connection, WRITTEN, leaf.id().schema(), leaf.id().name())) {
+                        connection, WRITTEN, leaf.id().schema(), leaf.id().table())) {
                     return true;
                 }
             }

@@ -1,6 +1,6 @@
 package io.outboxcdc.pipeline.postgres.catalog;
 
-import org.postgresql.replication.LogSequenceNumber;
+import io.outboxcdc.sql.internal.task.Lsn;
 
 import java.sql.ResultSet;
 import java.sql.SQLException;
@@ -21,8 +21,8 @@ public record ReplicationSlot(
         boolean lost,
         boolean failover,
         boolean synced,
-        Optional<LogSequenceNumber> restart,
-        Optional<LogSequenceNumber> confirmed) {
+        Optional<Lsn> restart,
+        Optional<Lsn> confirmed) {
 
     /** Begins the name of the temporary copy from which the monitor reads a stalled slot. */
     public static final String COPY_PREFIX = "outbox_monitor_copy_";
@@ -61,7 +61,7 @@ public record ReplicationSlot(
                         row.getBoolean("conflicting")),
                 row.getBoolean("failover"),
                 row.getBoolean("synced"),
-                Optional.ofNullable(row.getString("restart_lsn")).map(LogSequenceNumber::valueOf),
-                Optional.ofNullable(row.getString("confirmed_flush_lsn")).map(LogSequenceNumber::valueOf));
+                Optional.ofNullable(row.getString("restart_lsn")).map(Lsn::parse),
+                Optional.ofNullable(row.getString("confirmed_flush_lsn")).map(Lsn::parse));
     }
 }

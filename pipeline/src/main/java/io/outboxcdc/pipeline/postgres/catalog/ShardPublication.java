@@ -1,7 +1,7 @@
 package io.outboxcdc.pipeline.postgres.catalog;
 
 import io.outboxcdc.pipeline.model.Shard;
-import io.outboxcdc.pipeline.model.TableId;
+import io.outboxcdc.sql.TableName;
 
 import java.util.Map;
 import java.util.Optional;
@@ -13,7 +13,7 @@ import java.util.Optional;
  * @param slotUsable whether the slot exists in this database and is not lost
  */
 public record ShardPublication(
-        Shard shard, Phase phase, Map<TableId, Optional<String>> filters, boolean slotUsable, boolean slotActive) {
+        Shard shard, Phase phase, Map<TableName, Optional<String>> filters, boolean slotUsable, boolean slotActive) {
 
     /** Always {@code OPEN}, except while the number of shards changes. */
     public enum Phase {
@@ -25,7 +25,7 @@ public record ShardPublication(
         DRAINED
     }
 
-    public Optional<String> filter(TableId table) {
+    public Optional<String> filter(TableName table) {
         return filters.getOrDefault(table, Optional.of("false"));
     }
 }

@@ -1,12 +1,12 @@
 package io.outboxcdc.pipeline.postgres.catalog;
 
 import io.outboxcdc.pipeline.model.Shard;
-import io.outboxcdc.pipeline.model.TableId;
 import io.outboxcdc.pipeline.postgres.Sql;
 import io.outboxcdc.pipeline.postgres.catalog.ShardPublication.Phase;
+import io.outboxcdc.sql.TableName;
+import io.outboxcdc.sql.internal.task.Lsn;
 import io.outboxcdc.sql.internal.task.ShardNames;
 import io.outboxcdc.sql.internal.task.SlotRow;
-import org.postgresql.replication.LogSequenceNumber;
 
 import java.sql.Connection;
 import java.sql.ResultSet;
@@ -103,11 +103,11 @@ public record ShardReader(Connection connection) {
         List<String> schemas = Sql.array(row, "schemas");
         List<String> tables = Sql.array(row, "tables");
         List<String> conditions = Sql.array(row, "filters");
-        Map<TableId, Optional<String>> filters = new HashMap<>();
+        Map<TableName, Optional<String>> filters = new HashMap<>();
         for (int i = 0; i < tables.size(); i++) {
             // A table is listed twice if its schema is published too, which overrides its filter.
             filters.merge(
-                    new TableId(schemas.get(i), tables.get(i)),
+                    new TableName(schemas.get(i), tables.get(i)),
                     Optional.of(conditions.get(i)).filter(text -> !text.isEmpty()),
                     (one, other) -> Optional.of("true"));
         }
@@ -133,13 +133,13 @@ public record ShardReader(Connection connection) {
      * Whether a former slot is drained, by the rule that the new shards' tasks apply. Without access to the slot registry, the
      * slot's position decides.
      */
-    private boolean isDrained(Shard shard, Optional<ReplicationSlot> slot, String closedAt, Set<TableId> tables)
+    private boolean isDrained(Shard shard, Optional<ReplicationSlot> slot, String closedAt, Set<TableName> tables)
             throws SQLException {
-        long cutover = LogSequenceNumber.valueOf(closedAt).asLong();
-        Optional<Long> confirmed = slot.map(
-                found -> found.confirmed().map(LogSequenceNumber::asLong).orElse(0L));
-        for (TableId table : tables) {
-            TableId registry = Sql.related(table, "slot");
+        long cutover = Lsn.parse(closedAt).position();
+        Optional<Long> confirmed =
+                slot.map(found -> found.confirmed().map(Lsn::position).orElse(0L));
+        for (TableName table : tables) {
+            TableName registry = Sql.related(table, "slot");
             if (new CatalogReader(connection).isReadable(registry)) {
                 boolean wasRead = Sql.isTrue(connection, WAS_READ, shard.slot(), closedAt, shard.base());
                 return SlotRow.isDrained(

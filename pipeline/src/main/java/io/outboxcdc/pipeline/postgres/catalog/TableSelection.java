@@ -2,8 +2,8 @@ package io.outboxcdc.pipeline.postgres.catalog;
 
 import io.outboxcdc.pipeline.model.ColumnRole;
 import io.outboxcdc.pipeline.model.Pipeline;
-import io.outboxcdc.pipeline.model.TableId;
 import io.outboxcdc.pipeline.postgres.catalog.CatalogTable.Relation;
+import io.outboxcdc.sql.TableName;
 
 import java.util.ArrayList;
 import java.util.List;
@@ -13,18 +13,18 @@ import java.util.regex.Pattern;
 import java.util.stream.Stream;
 
 /** Decides which tables of a database are a pipeline's outboxes. */
-record TableSelection(Pipeline pipeline, List<TableId> expected) {
+record TableSelection(Pipeline pipeline, List<TableName> expected) {
 
     /** A pattern without alternatives that spells out the schema and the start of the table's name. */
     private static final Pattern PREFIXED = Pattern.compile("\\^?[\\w-]+(?:\\\\?\\.|\\[\\.])([\\w-]+)(?![?*{])[^|]*");
 
-    Stream<TableId> named() {
+    Stream<TableName> named() {
         return Stream.concat(expected.stream(), pipeline.namedTables().stream().filter(pipeline::isOutbox));
     }
 
     /** The names for {@link CatalogSql#NAMED_TABLES}; empty if any table can be a candidate. */
     Optional<String[]> candidateNames() {
-        List<String> names = new ArrayList<>(named().map(TableId::name).toList());
+        List<String> names = new ArrayList<>(named().map(TableName::table).toList());
         if (!pipeline.namesAllTables()) {
             for (String pattern : pipeline.tablePatterns()) {
                 Matcher prefix = PREFIXED.matcher(pattern);
@@ -38,7 +38,7 @@ record TableSelection(Pipeline pipeline, List<TableId> expected) {
     }
 
     boolean isCandidate(Relation relation) {
-        TableId id = relation.id();
+        TableName id = relation.id();
         return expected.contains(id) || (relation.published() ? pipeline.isOutbox(id) : pipeline.selects(id));
     }
 
@@ -47,7 +47,7 @@ record TableSelection(Pipeline pipeline, List<TableId> expected) {
     }
 
     /** The named tables that do not exist. A table that is only expected by default is not reported if the connector has others. */
-    List<TableId> missing(List<CatalogTable> found) {
+    List<TableName> missing(List<CatalogTable> found) {
         return named().filter(id -> found.isEmpty() || pipeline.namedTables().contains(id))
                 .filter(id -> found.stream().noneMatch(table -> hasName(table, id)))
                 .distinct()
@@ -58,7 +58,7 @@ record TableSelection(Pipeline pipeline, List<TableId> expected) {
         boolean hasPayload = table.router(pipeline)
                 .flatMap(router -> router.column(ColumnRole.PAYLOAD, table.columnNames()))
                 .isPresent();
-        if (!hasPayload && pipeline.heartbeatMentions(table.id().name()) && pipeline.heartbeatMentions("update")) {
+        if (!hasPayload && pipeline.heartbeatMentions(table.id().table()) && pipeline.heartbeatMentions("update")) {
             // Routers drop updates, so a captured heartbeat table is harmless.
             return false;
         }
@@ -73,11 +73,11 @@ record TableSelection(Pipeline pipeline, List<TableId> expected) {
 
     private static boolean isDetachedFrom(CatalogTable parent, CatalogTable table) {
         return parent.root().partitioned()
-                && table.id().toString().matches(Pattern.quote(parent.id() + "_") + "p?\\d{4}.*");
+                && table.id().unquoted().matches(Pattern.quote(parent.id().unquoted() + "_") + "p?\\d{4}.*");
     }
 
-    private static boolean hasName(CatalogTable table, TableId id) {
+    private static boolean hasName(CatalogTable table, TableName id) {
         return table.relations().stream()
-                .anyMatch(relation -> relation.id().toString().equalsIgnoreCase(id.toString()));
+                .anyMatch(relation -> relation.id().unquoted().equalsIgnoreCase(id.unquoted()));
     }
 }

@@ -1,9 +1,9 @@
 package io.outboxcdc.pipeline.postgres.slot;
 
-import io.outboxcdc.pipeline.model.TableId;
 import io.outboxcdc.pipeline.postgres.AdvisoryLock;
 import io.outboxcdc.pipeline.postgres.Sql;
 import io.outboxcdc.pipeline.postgres.catalog.CatalogReader;
+import io.outboxcdc.sql.TableName;
 
 import java.sql.Connection;
 import java.sql.SQLException;
@@ -39,11 +39,11 @@ public record ComparisonMark(Connection connection, String slot) {
         public static final Marks NONE = new Marks("", Optional.empty(), false);
     }
 
-    public Marks read(List<TableId> outboxes) throws SQLException {
+    public Marks read(List<TableName> outboxes) throws SQLException {
         List<String> recoveries = new ArrayList<>();
         List<Long> compared = new ArrayList<>();
         boolean registered = true;
-        for (TableId outbox : outboxes) {
+        for (TableName outbox : outboxes) {
             List<String> lines = lines(outbox);
             lines.stream().filter(line -> line.startsWith(recoveredPrefix())).forEach(recoveries::add);
             Optional<Long> ofRegistry = registered(outbox);
@@ -57,7 +57,7 @@ public record ComparisonMark(Connection connection, String slot) {
     }
 
     /** Needs the privileges of the table's owner, and a connection in auto-commit mode. */
-    public void writeRecovered(TableId outbox, long before) throws SQLException {
+    public void writeRecovered(TableName outbox, long before) throws SQLException {
         if (registered(outbox).isPresent()) {
             writeCompared(outbox, before);
         }
@@ -67,7 +67,7 @@ public record ComparisonMark(Connection connection, String slot) {
     }
 
     /** For a registered slot, the monitor's privileges suffice. Otherwise it needs what {@link #writeRecovered} does. */
-    public void writeCompared(TableId outbox, long before) throws SQLException {
+    public void writeCompared(TableName outbox, long before) throws SQLException {
         if (registered(outbox).isPresent()) {
             String update = "UPDATE %s SET compared_xid = greatest(compared_xid, ?) WHERE slot_name = ?";
             Sql.execute(connection, update.formatted(Sql.related(outbox, "slot").sql()), before, slot);
@@ -76,8 +76,8 @@ public record ComparisonMark(Connection connection, String slot) {
         }
     }
 
-    private Optional<Long> registered(TableId outbox) throws SQLException {
-        TableId registry = Sql.related(outbox, "slot");
+    private Optional<Long> registered(TableName outbox) throws SQLException {
+        TableName registry = Sql.related(outbox, "slot");
         if (!new CatalogReader(connection).isReadable(registry) || !Sql.exists(connection, registry, "compared_xid")) {
             return Optional.empty();
         }
@@ -93,7 +93,7 @@ public record ComparisonMark(Connection connection, String slot) {
     }
 
     /** Other lines of the comment are kept. */
-    private void replaceLine(TableId outbox, String prefix, String value) throws SQLException {
+    private void replaceLine(TableName outbox, String prefix, String value) throws SQLException {
         connection.setAutoCommit(false);
         try {
             // Shards share the comment.
@@ -108,8 +108,8 @@ public record ComparisonMark(Connection connection, String slot) {
         }
     }
 
-    private List<String> lines(TableId outbox) throws SQLException {
-        return Sql.texts(connection, COMMENT, outbox.schema(), outbox.name()).stream()
+    private List<String> lines(TableName outbox) throws SQLException {
+        return Sql.texts(connection, COMMENT, outbox.schema(), outbox.table()).stream()
                 .flatMap(String::lines)
                 .toList();
     }

@@ -1,7 +1,7 @@
 package io.outboxcdc.pipeline.postgres.slot;
 
-import io.outboxcdc.pipeline.model.TableId;
 import io.outboxcdc.pipeline.postgres.Sql;
+import io.outboxcdc.sql.TableName;
 import io.outboxcdc.sql.internal.task.PassedTransactions;
 
 import java.sql.Connection;
@@ -45,14 +45,14 @@ public record PublicationChange(long last, long attached, long oldestRunning, lo
                 %s, next::text::bigint
             FROM pg_snapshot_xmax(pg_current_snapshot()) AS next""".formatted(PassedTransactions.OLDEST_RUNNING);
 
-    public static PublicationChange read(Connection connection, String publication, List<TableId> outboxes)
+    public static PublicationChange read(Connection connection, String publication, List<TableName> outboxes)
             throws SQLException {
         return Sql.first(
                         connection,
                         READ,
                         row -> new PublicationChange(row.getLong(1), row.getLong(2), row.getLong(3), row.getLong(4)),
-                        outboxes.stream().map(TableId::schema).toArray(String[]::new),
-                        outboxes.stream().map(TableId::name).toArray(String[]::new),
+                        outboxes.stream().map(TableName::schema).toArray(String[]::new),
+                        outboxes.stream().map(TableName::table).toArray(String[]::new),
                         publication)
                 .orElseThrow();
     }

@@ -1,6 +1,7 @@
 package io.outboxcdc.pipeline.postgres.slot;
 
 import io.outboxcdc.sql.internal.task.GapRule;
+import io.outboxcdc.sql.internal.task.Lsn;
 import io.outboxcdc.sql.internal.task.SlotRow;
 
 import java.time.Instant;

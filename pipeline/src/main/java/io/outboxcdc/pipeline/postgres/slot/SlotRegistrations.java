@@ -1,9 +1,9 @@
 package io.outboxcdc.pipeline.postgres.slot;
 
-import io.outboxcdc.pipeline.model.TableId;
 import io.outboxcdc.pipeline.postgres.AdvisoryLock;
 import io.outboxcdc.pipeline.postgres.Sql;
 import io.outboxcdc.pipeline.postgres.catalog.CatalogReader;
+import io.outboxcdc.sql.TableName;
 import io.outboxcdc.sql.internal.task.SlotRow;
 
 import java.sql.Connection;
@@ -16,11 +16,11 @@ public final class SlotRegistrations {
     private SlotRegistrations() {}
 
     /** Empty if the slot is not registered, or this role cannot read a registry. */
-    public static Optional<SlotRegistration> read(Connection connection, TableId outbox, String slot)
+    public static Optional<SlotRegistration> read(Connection connection, TableName outbox, String slot)
             throws SQLException {
         CatalogReader catalog = new CatalogReader(connection);
-        TableId registry = Sql.related(outbox, "slot");
-        TableId log = Sql.related(outbox, "slot_log");
+        TableName registry = Sql.related(outbox, "slot");
+        TableName log = Sql.related(outbox, "slot_log");
         if (!catalog.isReadable(registry)) {
             return Optional.empty();
         }

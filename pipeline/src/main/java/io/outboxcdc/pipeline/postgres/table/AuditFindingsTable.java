@@ -1,7 +1,7 @@
 package io.outboxcdc.pipeline.postgres.table;
 
-import io.outboxcdc.pipeline.model.TableId;
 import io.outboxcdc.pipeline.postgres.Sql;
+import io.outboxcdc.sql.TableName;
 
 import java.sql.Connection;
 import java.sql.SQLException;
@@ -11,7 +11,7 @@ import java.sql.SQLException;
  *
  * @param home the outbox beside which the audit is stored
  */
-public record AuditFindingsTable(TableId home, String pipeline) {
+public record AuditFindingsTable(TableName home, String pipeline) {
 
     /** The condition for the findings whose rows are kept until an operator acts. */
     public static final String OPEN = "state IN ('missing', 'unverified')";

@@ -1,9 +1,9 @@
 package io.outboxcdc.pipeline.postgres.table;
 
 import io.outboxcdc.pipeline.model.Shard;
-import io.outboxcdc.pipeline.model.TableId;
 import io.outboxcdc.pipeline.postgres.Sql;
 import io.outboxcdc.pipeline.postgres.catalog.CatalogReader;
+import io.outboxcdc.sql.TableName;
 import io.outboxcdc.sql.internal.task.RowSecurity;
 import io.outboxcdc.sql.internal.task.UpgradeCheck;
 
@@ -45,13 +45,13 @@ public final class AuditReading {
      * The outbox beside which a pipeline's audit is stored: the one where the audit has already started, or else the first that
      * has the audit's tables. Outdated tables do not count.
      */
-    public static Optional<TableId> home(Connection connection, List<TableId> outboxes, String slot)
+    public static Optional<TableName> home(Connection connection, List<TableName> outboxes, String slot)
             throws SQLException {
-        List<TableId> installed = new ArrayList<>();
+        List<TableName> installed = new ArrayList<>();
         CatalogReader catalog = new CatalogReader(connection);
-        for (TableId outbox :
-                outboxes.stream().sorted(Comparator.comparing(TableId::sql)).toList()) {
-            TableId state = Sql.related(outbox, "audit_state");
+        for (TableName outbox :
+                outboxes.stream().sorted(Comparator.comparing(TableName::sql)).toList()) {
+            TableName state = Sql.related(outbox, "audit_state");
             if (Sql.exists(connection, state, "routed_xid")
                     && catalog.isReadable(state)
                     && catalog.isReadable(Sql.related(outbox, "audit_mark"))
@@ -61,7 +61,7 @@ public final class AuditReading {
             }
         }
         if (installed.size() > 1) {
-            for (TableId outbox : installed) {
+            for (TableName outbox : installed) {
                 String state = Sql.related(outbox, "audit_state").sql();
                 if (Sql.isTrue(
                         connection,
@@ -75,8 +75,8 @@ public final class AuditReading {
     }
 
     /** Why {@link #home} is empty. */
-    public static String whyNoHome(Connection connection, List<TableId> outboxes) throws SQLException {
-        for (TableId outbox : outboxes) {
+    public static String whyNoHome(Connection connection, List<TableName> outboxes) throws SQLException {
+        for (TableName outbox : outboxes) {
             Optional<String> outdated = outdated(connection, outbox);
             if (outdated.isPresent()) {
                 return outdated.get();
@@ -85,21 +85,21 @@ public final class AuditReading {
         return NOT_INSTALLED;
     }
 
-    private static Optional<String> outdated(Connection connection, TableId outbox) throws SQLException {
-        return UpgradeCheck.ofSchema(connection, outbox.schema(), outbox.name(), UpgradeCheck.Part.AUDIT);
+    private static Optional<String> outdated(Connection connection, TableName outbox) throws SQLException {
+        return UpgradeCheck.ofSchema(connection, outbox.schema(), outbox.table(), UpgradeCheck.Part.AUDIT);
     }
 
     /** The problem and its fix, if row-level security can hide rows of the tables with these suffixes. */
-    public static Optional<String> hiddenRows(Connection connection, TableId outbox, String suffixes)
+    public static Optional<String> hiddenRows(Connection connection, TableName outbox, String suffixes)
             throws SQLException {
-        return RowSecurity.find(connection, outbox.schema(), outbox.name(), suffixes, null).stream()
+        return RowSecurity.find(connection, outbox.schema(), outbox.table(), suffixes, null).stream()
                 .filter(RowSecurity::hidesRows)
                 .map(found -> found.problem() + ". " + found.policyFix())
                 .findFirst();
     }
 
-    public static AuditFacts read(Connection connection, List<TableId> outboxes, String slot) throws SQLException {
-        Optional<TableId> home = home(connection, outboxes, slot);
+    public static AuditFacts read(Connection connection, List<TableName> outboxes, String slot) throws SQLException {
+        Optional<TableName> home = home(connection, outboxes, slot);
         if (home.isEmpty()) {
             return AuditFacts.notAudited(whyNoHome(connection, outboxes));
         }

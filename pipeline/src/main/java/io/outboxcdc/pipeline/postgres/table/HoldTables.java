@@ -1,8 +1,8 @@
 package io.outboxcdc.pipeline.postgres.table;
 
 import io.outboxcdc.pipeline.model.Shard;
-import io.outboxcdc.pipeline.model.TableId;
 import io.outboxcdc.pipeline.postgres.Sql;
+import io.outboxcdc.sql.TableName;
 import io.outboxcdc.sql.internal.task.ShardNames;
 
 import java.sql.Connection;
@@ -15,7 +15,7 @@ import java.util.function.Predicate;
 import java.util.stream.Collectors;
 
 /** The outboxes of a pipeline that have the tables of {@code 55_holds.sql}. */
-public record HoldTables(List<TableId> outboxes) {
+public record HoldTables(List<TableName> outboxes) {
 
     private static final String FIND = """
             SELECT nspname, left(relname, -8) FROM pg_class c
@@ -41,23 +41,24 @@ public record HoldTables(List<TableId> outboxes) {
      * Finds the outboxes that have hold tables. Tables that the role cannot read are omitted if their size shows that they are
      * empty, unless {@code holds} requires them.
      */
-    public static HoldTables of(Connection connection, Predicate<TableId> isOutbox, boolean holds) throws SQLException {
+    public static HoldTables of(Connection connection, Predicate<TableName> isOutbox, boolean holds)
+            throws SQLException {
         return new HoldTables(
-                Sql.list(connection, FIND, row -> new TableId(row.getString(1), row.getString(2)), holds).stream()
+                Sql.list(connection, FIND, row -> new TableName(row.getString(1), row.getString(2)), holds).stream()
                         .filter(isOutbox)
                         .toList());
     }
 
     /** The same among known outboxes, without a scan of the catalog. */
-    public static HoldTables of(Connection connection, Collection<TableId> outboxes, boolean holds)
+    public static HoldTables of(Connection connection, Collection<TableName> outboxes, boolean holds)
             throws SQLException {
         String[] views = outboxes.stream()
-                .map(outbox -> Sql.related(outbox, "waiting").name())
+                .map(outbox -> Sql.related(outbox, "waiting").table())
                 .toArray(String[]::new);
-        List<TableId> found = Sql.list(
+        List<TableName> found = Sql.list(
                 connection,
                 FIND + " AND relname = ANY (?::name[])",
-                row -> new TableId(row.getString(1), row.getString(2)),
+                row -> new TableName(row.getString(1), row.getString(2)),
                 holds,
                 views);
         return new HoldTables(found.stream().filter(outboxes::contains).toList());

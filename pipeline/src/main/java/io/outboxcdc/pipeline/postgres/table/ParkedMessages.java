@@ -1,7 +1,7 @@
 package io.outboxcdc.pipeline.postgres.table;
 
-import io.outboxcdc.pipeline.model.TableId;
 import io.outboxcdc.pipeline.postgres.Sql;
+import io.outboxcdc.sql.TableName;
 
 import java.sql.Connection;
 import java.sql.SQLException;
@@ -20,7 +20,7 @@ import java.util.Set;
  * @param unreadable message tables that this role may not read; see {@link #UNREADABLE_FIX}
  * @param waits by inbox, how long its oldest message that is not parked has been stored
  */
-public record ParkedMessages(List<Count> counts, List<TableId> unreadable, Map<TableId, Duration> waits) {
+public record ParkedMessages(List<Count> counts, List<TableName> unreadable, Map<TableName, Duration> waits) {
 
     /** A longer wait is reported. The client's {@code WaitingMessages} has the same limit. */
     public static final Duration OVERDUE_AFTER = Duration.ofMinutes(15);
@@ -39,14 +39,14 @@ public record ParkedMessages(List<Count> counts, List<TableId> unreadable, Map<T
             "SELECT extract(epoch FROM now() - stored_at)::bigint FROM %s WHERE state = 'waiting' ORDER BY seq LIMIT 1";
 
     /** {@code inbox} is the name that {@code outboxctl inbox --table} takes. */
-    public record Count(TableId inbox, String consumer, long messages) {}
+    public record Count(TableName inbox, String consumer, long messages) {}
 
     public static ParkedMessages read(Connection connection) throws SQLException {
         List<Count> counts = new ArrayList<>();
-        List<TableId> unreadable = new ArrayList<>();
-        Map<TableId, Duration> waits = new HashMap<>();
-        for (Map.Entry<TableId, Boolean> entry : tables(connection)) {
-            TableId table = entry.getKey();
+        List<TableName> unreadable = new ArrayList<>();
+        Map<TableName, Duration> waits = new HashMap<>();
+        for (Map.Entry<TableName, Boolean> entry : tables(connection)) {
+            TableName table = entry.getKey();
             if (entry.getValue()) {
                 counts.addAll(Sql.list(
                         connection,
@@ -68,7 +68,7 @@ public record ParkedMessages(List<Count> counts, List<TableId> unreadable, Map<T
         return new ParkedMessages(List.copyOf(counts), List.copyOf(unreadable), Map.copyOf(waits));
     }
 
-    public static List<TableId> inboxes(Connection connection) throws SQLException {
+    public static List<TableName> inboxes(Connection connection) throws SQLException {
         return tables(connection).stream().map(table -> inboxOf(table.getKey())).toList();
     }
 
@@ -85,14 +85,14 @@ public record ParkedMessages(List<Count> counts, List<TableId> unreadable, Map<T
         return counts.stream().mapToLong(Count::messages).sum();
     }
 
-    private static List<Map.Entry<TableId, Boolean>> tables(Connection connection) throws SQLException {
+    private static List<Map.Entry<TableName, Boolean>> tables(Connection connection) throws SQLException {
         return Sql.list(
                 connection,
                 TABLES,
-                row -> Map.entry(new TableId(row.getString(1), row.getString(2)), row.getBoolean(3)));
+                row -> Map.entry(new TableName(row.getString(1), row.getString(2)), row.getBoolean(3)));
     }
 
-    private static TableId inboxOf(TableId messages) {
-        return new TableId(messages.schema(), messages.name().replaceFirst("_message$", ""));
+    private static TableName inboxOf(TableName messages) {
+        return new TableName(messages.schema(), messages.table().replaceFirst("_message$", ""));
     }
 }

@@ -1,8 +1,8 @@
 package io.outboxcdc.pipeline.postgres.table;
 
 import io.outboxcdc.pipeline.check.finding.Finding;
-import io.outboxcdc.pipeline.model.TableId;
 import io.outboxcdc.pipeline.postgres.Sql;
+import io.outboxcdc.sql.TableName;
 
 import java.sql.Connection;
 import java.sql.SQLException;
@@ -55,15 +55,15 @@ final class PartitionMoveCheck {
 
     private PartitionMoveCheck() {}
 
-    static List<Finding> run(Connection connection, TableId outbox) throws SQLException {
-        String table = "table " + outbox;
+    static List<Finding> run(Connection connection, TableName outbox) throws SQLException {
+        String table = "table " + outbox.unquoted();
         List<Finding> findings = new ArrayList<>();
         for (KeyColumn column : Sql.list(
                 connection,
                 KEY_COLUMNS,
                 row -> new KeyColumn(row.getString(1), row.getBoolean(2)),
                 outbox.schema(),
-                outbox.name())) {
+                outbox.table())) {
             if (column.tracksProgress()) {
                 findings.add(Finding.warning(
                         "PARTITION_KEY_MUTABLE",
@@ -74,7 +74,7 @@ final class PartitionMoveCheck {
                                 + ", or partition by a column that never changes, such as the creation time."));
             }
         }
-        List<String> defaults = Sql.texts(connection, DEFAULT_PARTITIONS, outbox.schema(), outbox.name());
+        List<String> defaults = Sql.texts(connection, DEFAULT_PARTITIONS, outbox.schema(), outbox.table());
         if (!defaults.isEmpty()) {
             findings.add(
                     Finding.warning(

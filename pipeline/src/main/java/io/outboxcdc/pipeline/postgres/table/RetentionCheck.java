@@ -2,16 +2,16 @@ package io.outboxcdc.pipeline.postgres.table;
 
 import io.outboxcdc.pipeline.check.finding.Finding;
 import io.outboxcdc.pipeline.model.Shard;
-import io.outboxcdc.pipeline.model.TableId;
 import io.outboxcdc.pipeline.postgres.Sql;
 import io.outboxcdc.pipeline.postgres.catalog.CatalogReader;
+import io.outboxcdc.sql.TableName;
 
 import java.sql.Connection;
 import java.sql.SQLException;
 import java.util.List;
 
 /** Finds stuck retention, which raises no error while the outbox grows. It skips the tables that the role cannot read. */
-record RetentionCheck(Connection connection, TableId outbox) {
+record RetentionCheck(Connection connection, TableName outbox) {
 
     /**
      * Finds registered slots that block retention until an operator acts. It repeats conditions of {@code outbox_slots_behind},
@@ -86,16 +86,16 @@ record RetentionCheck(Connection connection, TableId outbox) {
     private Finding blocked(String cause, String fix) {
         return Finding.warning(
                 "RETENTION_BLOCKED",
-                "table " + outbox,
-                "retention removes nothing from " + outbox + ", because " + cause,
+                "table " + outbox.unquoted(),
+                "retention removes nothing from " + outbox.unquoted() + ", because " + cause,
                 fix);
     }
 
     private Finding overdue(String oldest) {
         return Finding.warning(
                 "RETENTION_OVERDUE",
-                "table " + outbox,
-                "table " + outbox + " still has " + oldest + ", which expired over a day ago",
+                "table " + outbox.unquoted(),
+                "table " + outbox.unquoted() + " still has " + oldest + ", which expired over a day ago",
                 "Run outboxctl maintain for this outbox, which removes it or prints the reason."
                         + " Then schedule maintenance; see docs/how-to/maintain.md#retention.");
     }

@@ -2,8 +2,8 @@ package io.outboxcdc.pipeline.postgres.table;
 
 import io.outboxcdc.pipeline.check.finding.CommandHints;
 import io.outboxcdc.pipeline.check.finding.Finding;
-import io.outboxcdc.pipeline.model.TableId;
 import io.outboxcdc.pipeline.postgres.Sql;
+import io.outboxcdc.sql.TableName;
 
 import java.sql.Connection;
 import java.sql.SQLException;
@@ -20,7 +20,7 @@ public final class SupportingTables {
     public static final String CODE = "SUPPORTING_TABLES_MISSING";
 
     /** A table that a script has created, and that no longer exists. */
-    public record Missing(String script, TableId table) {}
+    public record Missing(String script, TableName table) {}
 
     /** A script creates these tables, and this function. The names are suffixes. */
     private record Script(String name, String function, List<String> tables) {}
@@ -54,16 +54,16 @@ public final class SupportingTables {
 
     private SupportingTables() {}
 
-    public static List<Missing> missing(Connection connection, TableId outbox) throws SQLException {
+    public static List<Missing> missing(Connection connection, TableName outbox) throws SQLException {
         String[] markers = SCRIPTS.stream().map(Script::function).toArray(String[]::new);
-        List<String> functions = Sql.texts(connection, FUNCTIONS, markers, outbox.schema(), outbox.name());
+        List<String> functions = Sql.texts(connection, FUNCTIONS, markers, outbox.schema(), outbox.table());
         // Releases that recorded no version had fewer tables.
         if (!functions.contains(VERSIONS.function())) {
             return List.of();
         }
         String[] tables =
                 SCRIPTS.stream().flatMap(script -> script.tables().stream()).toArray(String[]::new);
-        List<String> absent = Sql.texts(connection, ABSENT_TABLES, tables, outbox.schema(), outbox.name());
+        List<String> absent = Sql.texts(connection, ABSENT_TABLES, tables, outbox.schema(), outbox.table());
         List<Missing> missing = new ArrayList<>();
         for (Script script : SCRIPTS) {
             for (String suffix : script.tables()) {
@@ -75,20 +75,20 @@ public final class SupportingTables {
         return missing;
     }
 
-    static Optional<Finding> check(Connection connection, TableId outbox) throws SQLException {
+    static Optional<Finding> check(Connection connection, TableName outbox) throws SQLException {
         List<String> names = missing(connection, outbox).stream()
-                .map(each -> each.table().name())
+                .map(each -> each.table().table())
                 .toList();
         if (names.isEmpty()) {
             return Optional.empty();
         }
-        String settings = names.contains(Sql.related(outbox, "upkeep").name())
+        String settings = names.contains(Sql.related(outbox, "upkeep").table())
                 ? String.join("", Sql.texts(connection, PARTITION_BY, outbox.sql()))
                 : "";
         return Optional.of(Finding.error(
                 CODE,
-                "table " + outbox,
-                "supporting tables of " + outbox + " were dropped, so the safeguards that use them are off: "
+                "table " + outbox.unquoted(),
+                "supporting tables of " + outbox.unquoted() + " were dropped, so the safeguards that use them are off: "
                         + String.join(", ", names),
                 "Run outboxctl schema apply" + CommandHints.option("--table", outbox.toString()) + settings
                         + " to recreate them, then outboxctl verify, and set any retention of your own again."

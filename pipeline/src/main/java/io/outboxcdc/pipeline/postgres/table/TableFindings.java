@@ -1,9 +1,9 @@
 package io.outboxcdc.pipeline.postgres.table;
 
 import io.outboxcdc.pipeline.check.finding.Finding;
-import io.outboxcdc.pipeline.model.TableId;
 import io.outboxcdc.pipeline.postgres.SqlErrors;
 import io.outboxcdc.pipeline.postgres.catalog.CatalogReader;
+import io.outboxcdc.sql.TableName;
 
 import java.sql.Connection;
 import java.sql.SQLException;
@@ -16,7 +16,7 @@ public final class TableFindings {
     private TableFindings() {}
 
     /** Checks an outbox's supporting tables, partitioning and retention. An SQL error becomes an informational finding. */
-    public static List<Finding> read(Connection connection, TableId outbox, String slot) {
+    public static List<Finding> read(Connection connection, TableName outbox, String slot) {
         List<Finding> findings = new ArrayList<>();
         try {
             SupportingTables.check(connection, outbox).ifPresent(findings::add);
@@ -28,8 +28,9 @@ public final class TableFindings {
             findings.add(new Finding(
                     "NOT_CHECKED",
                     Finding.Level.INFO,
-                    "table " + outbox,
-                    "cannot check the partitioning and retention of " + outbox + ": " + SqlErrors.firstLine(e),
+                    "table " + outbox.unquoted(),
+                    "cannot check the partitioning and retention of " + outbox.unquoted() + ": "
+                            + SqlErrors.firstLine(e),
                     "Run outboxctl doctor again later."));
         }
         return findings;

@@ -2,13 +2,12 @@ package io.outboxcdc.pipeline.connect.offset;
 
 import io.outboxcdc.pipeline.model.Pipeline;
 import io.outboxcdc.pipeline.postgres.catalog.ReplicationSlot;
-import io.outboxcdc.pipeline.postgres.slot.Lsn;
 import io.outboxcdc.pipeline.postgres.slot.SlotRegistration;
+import io.outboxcdc.sql.internal.task.Lsn;
 import io.outboxcdc.sql.internal.task.Receipt;
 import io.outboxcdc.sql.internal.task.SlotRow;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
-import org.postgresql.replication.LogSequenceNumber;
 
 import java.time.Instant;
 import java.util.Map;
@@ -51,7 +50,7 @@ class OffsetCheckTest {
             String flushMode,
             OffsetCheck.Result expected) {
         Optional<Lsn> stored = Optional.ofNullable(offset).map(Lsn::new);
-        Optional<LogSequenceNumber> confirmed = Optional.ofNullable(slot).map(LogSequenceNumber::valueOf);
+        Optional<Lsn> confirmed = Optional.ofNullable(slot).map(Lsn::new);
 
         OffsetCheck check = new OffsetCheck(
                 "outbox",

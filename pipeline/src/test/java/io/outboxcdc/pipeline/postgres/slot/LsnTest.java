@@ -1,6 +1,7 @@
 package io.outboxcdc.pipeline.postgres.slot;
 
 import io.outboxcdc.pipeline.Words;
+import io.outboxcdc.sql.internal.task.Lsn;
 import net.jqwik.api.Example;
 import net.jqwik.api.ForAll;
 import net.jqwik.api.Property;

@@ -16,12 +16,12 @@ import io.outboxcdc.router.internal.connector.offset.StoredPosition;
 import io.outboxcdc.router.internal.connector.offset.StoredPosition.Kind;
 import io.outboxcdc.sql.internal.task.GapRule;
 import io.outboxcdc.sql.internal.task.ListPosition;
+import io.outboxcdc.sql.internal.task.Lsn;
 import io.outboxcdc.sql.internal.task.OffsetFacts;
 import io.outboxcdc.sql.internal.task.Receipt;
 import io.outboxcdc.sql.internal.task.SlotRow;
 import io.outboxcdc.sql.internal.task.TaskCode;
 import io.outboxcdc.sql.internal.task.TaskReason;
-import org.postgresql.replication.LogSequenceNumber;
 
 import java.sql.SQLException;
 import java.util.Map;
@@ -90,10 +90,6 @@ record Continuity(
                 reason,
                 "has delivered records that this Kafka cluster lacks: " + loss
                         + " (docs/how-to/recover-and-fail-over.md#recover-from-kafka-data-loss)");
-    }
-
-    static String text(long lsn) {
-        return LogSequenceNumber.valueOf(lsn).asString();
     }
 
     private Decision withoutSlot() {
@@ -176,8 +172,9 @@ record Continuity(
         }
         return Fail.gap(
                 TaskReason.SLOT_MISMATCH,
-                "does not contain the stored offset " + text(offset.commit())
-                        + ", as after a restore, and nothing shows that the events before its position " + text(slotLsn)
+                "does not contain the stored offset " + new Lsn(offset.commit())
+                        + ", as after a restore, and nothing shows that the events before its position "
+                        + new Lsn(slotLsn)
                         + " were delivered");
     }
 
@@ -227,7 +224,7 @@ record Continuity(
                 .orElse("");
         return Fail.gap(
                 TaskReason.SLOT_MISMATCH,
-                "is at " + text(rule.slot()) + ", but delivery is established only up to " + text(rule.established())
-                        + other);
+                "is at " + new Lsn(rule.slot()) + ", but delivery is established only up to "
+                        + new Lsn(rule.established()) + other);
     }
 }

@@ -16,6 +16,7 @@ import io.outboxcdc.router.internal.connector.offset.ResumePoint;
 import io.outboxcdc.router.internal.connector.offset.SourceOffset;
 import io.outboxcdc.router.internal.connector.offset.StoredPosition;
 import io.outboxcdc.router.internal.smt.decode.Envelope;
+import io.outboxcdc.sql.internal.task.Lsn;
 import io.outboxcdc.sql.internal.task.OffsetFacts;
 import io.outboxcdc.sql.internal.task.OffsetKey;
 import io.outboxcdc.sql.internal.task.SlotRow;
@@ -270,8 +271,8 @@ public final class ContinuityGuard {
         abandoned.ifPresent(range -> LOG.warn(
                 "HISTORY_DIVERGED: After a failover or restore, the server lacks WAL that was delivered between {} and {}. To list the events"
                         + " that only Kafka has, run: outboxctl verify --connector {}",
-                Continuity.text(range.from()),
-                Continuity.text(range.to()),
+                new Lsn(range.from()),
+                new Lsn(range.to()),
                 settings.connector()));
         if (decision instanceof TrustSlot) {
             LOG.warn(
@@ -279,7 +280,7 @@ public final class ContinuityGuard {
                             + " offset.mismatch.strategy can rule out a gap.",
                     settings.slot());
         }
-        String from = decision.position() == 0 ? "its creation" : Continuity.text(decision.position());
+        String from = decision.position() == 0 ? "its creation" : new Lsn(decision.position()).toString();
         LOG.info("Reading slot {} from {}", settings.slot(), from);
     }
 

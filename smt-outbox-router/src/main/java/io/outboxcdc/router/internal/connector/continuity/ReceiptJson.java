@@ -7,6 +7,7 @@ import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.ObjectMapper;
 import com.fasterxml.jackson.databind.node.ObjectNode;
 import io.outboxcdc.router.internal.connector.acks.TopicMarks;
+import io.outboxcdc.sql.internal.task.Lsn;
 import io.outboxcdc.sql.internal.task.Receipt;
 
 import java.io.UncheckedIOException;
@@ -36,7 +37,7 @@ record ReceiptJson(JsonNode json) {
                 .put("cluster", author.cluster)
                 .put("exactly_once", author.exactlyOnce)
                 .put("stream", author.stream)
-                .put("lsn", Continuity.text(position));
+                .put("lsn", new Lsn(position).toString());
         json.set("offset", JSON.valueToTree(offset));
         ObjectNode topics = json.putObject("topics");
         marks.forEach((name, topic) -> topics.put(name, topic.text()));

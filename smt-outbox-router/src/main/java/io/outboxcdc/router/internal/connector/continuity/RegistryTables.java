@@ -1,6 +1,7 @@
 package io.outboxcdc.router.internal.connector.continuity;
 
 import io.debezium.relational.TableId;
+import io.outboxcdc.sql.internal.task.Lsn;
 import io.outboxcdc.sql.internal.task.SlotRow;
 
 import java.sql.SQLException;
@@ -101,9 +102,9 @@ record RegistryTables(List<Names> outboxes) {
         prepareWrite(session);
         for (Names names : outboxes) {
             if (names.writable().contains("receipt")) {
-                session.execute(RECEIPT.formatted(names.slots()), Continuity.text(position), receipt, slot, first);
+                session.execute(RECEIPT.formatted(names.slots()), new Lsn(position).toString(), receipt, slot, first);
             } else if (names.writable().contains("delivered_lsn")) {
-                session.execute(DELIVERED.formatted(names.slots()), Continuity.text(position), slot);
+                session.execute(DELIVERED.formatted(names.slots()), new Lsn(position).toString(), slot);
             }
         }
     }
@@ -117,7 +118,7 @@ record RegistryTables(List<Names> outboxes) {
         for (Names names : outboxes) {
             if (names.writable().contains("receipt")) {
                 session.execute(
-                        LOSS.formatted(names.slots()), lossJson, slot, Continuity.text(registration.registered()));
+                        LOSS.formatted(names.slots()), lossJson, slot, new Lsn(registration.registered()).toString());
             }
         }
     }
@@ -128,7 +129,7 @@ record RegistryTables(List<Names> outboxes) {
         for (Names names : outboxes) {
             if (!names.keepEvents().isEmpty()) {
                 String sql = "SELECT " + names.keepEvents() + "(?::name, ?::pg_lsn, NULL::pg_lsn)";
-                session.ifAllowed(sql, row -> true, slot, Continuity.text(registration.registered()));
+                session.ifAllowed(sql, row -> true, slot, new Lsn(registration.registered()).toString());
             }
         }
     }

@@ -1,7 +1,7 @@
 package io.outboxcdc.router.internal.connector.continuity;
 
 import io.outboxcdc.router.internal.connector.continuity.ServerSnapshot.Slot;
-import org.postgresql.replication.LogSequenceNumber;
+import io.outboxcdc.sql.internal.task.Lsn;
 
 import java.sql.SQLException;
 import java.time.Duration;
@@ -35,7 +35,7 @@ record ServerReader(Session session) {
                         row.getString("systemid"),
                         row.getLong("timeline"),
                         forks(row.getLong("timeline")),
-                        LogSequenceNumber.valueOf(row.getString("xlogpos")).asLong(),
+                        Lsn.parse(row.getString("xlogpos")).position(),
                         standby,
                         startedAt(),
                         now,
@@ -108,7 +108,7 @@ record ServerReader(Session session) {
                 .results()
                 .collect(Collectors.toMap(
                         line -> Long.parseLong(line.group(1)),
-                        line -> LogSequenceNumber.valueOf(line.group(2)).asLong(),
+                        line -> Lsn.parse(line.group(2)).position(),
                         Math::min));
     }
 }

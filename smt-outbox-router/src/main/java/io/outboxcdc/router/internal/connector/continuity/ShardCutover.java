@@ -1,6 +1,7 @@
 package io.outboxcdc.router.internal.connector.continuity;
 
 import io.outboxcdc.router.internal.connector.continuity.ServerSnapshot.Slot;
+import io.outboxcdc.sql.internal.task.Lsn;
 import io.outboxcdc.sql.internal.task.ShardNames;
 import io.outboxcdc.sql.internal.task.SlotRow;
 import io.outboxcdc.sql.internal.task.TaskCode;
@@ -75,6 +76,6 @@ record ShardCutover(boolean prepared, List<FormerSlot> former) {
         return Optional.of(new Decision.Wait(
                 TaskCode.SHARD_CUTOVER_PENDING,
                 "the connector of slot " + former.name() + " has to run and deliver up to "
-                        + Continuity.text(former.closedAt())));
+                        + new Lsn(former.closedAt())));
     }
 }

@@ -1,28 +1,15 @@
-package io.outboxcdc.pipeline.postgres.slot;
-
-import io.outboxcdc.pipeline.postgres.catalog.ReplicationSlot;
-import org.postgresql.replication.LogSequenceNumber;
-
-import java.util.Optional;
+package io.outboxcdc.sql.internal.task;
 
 /** A byte position in the write-ahead log. It is never negative in practice. */
 public record Lsn(long position) implements Comparable<Lsn> {
 
     /** Reads PostgreSQL's text form, {@code 16/B374D848}. */
     public static Lsn parse(String text) {
-        // The driver turns malformed text into position 0, or truncates it.
         if (!text.matches("\\p{XDigit}{1,8}/\\p{XDigit}{1,8}")) {
             throw new NumberFormatException("Not an LSN such as 16/B374D848: " + text);
         }
-        return new Lsn(LogSequenceNumber.valueOf(text).asLong());
-    }
-
-    public static Optional<Lsn> confirmed(ReplicationSlot slot) {
-        return slot.confirmed().map(position -> new Lsn(position.asLong()));
-    }
-
-    public static Optional<Lsn> restart(ReplicationSlot slot) {
-        return slot.restart().map(position -> new Lsn(position.asLong()));
+        String[] halves = text.split("/", 2);
+        return new Lsn(Long.parseLong(halves[0], 16) << 32 | Long.parseLong(halves[1], 16));
     }
 
     public long minus(Lsn earlier) {
@@ -46,6 +33,6 @@ public record Lsn(long position) implements Comparable<Lsn> {
     /** PostgreSQL's text form. */
     @Override
     public String toString() {
-        return LogSequenceNumber.valueOf(position).asString();
+        return "%X/%X".formatted(position >>> 32, position & 0xFFFF_FFFFL);
     }
 }
