@@ -15,7 +15,18 @@ import java.sql.SQLException;
 import java.util.List;
 import java.util.OptionalLong;
 
-/** Records each batch in the database, before and after Kafka commits it. Not thread-safe. */
+/**
+ * Keeps a shard's rows in step with Kafka, although the two share no transaction. Each numbered batch goes through three stages:
+ *
+ * <ol>
+ *   <li>{@link #prepare} stores its dead letters, and returns a {@link BatchNote} that lists its events.
+ *   <li>The caller commits the events to Kafka. In a Kafka transaction, that includes the note.
+ *   <li>{@link #mark} marks the rows as published, and stores the batch's number.
+ * </ol>
+ *
+ * <p>After a crash between the last two, {@link #recover} completes the batch from Kafka's note, so that it is not published twice.
+ * Not thread-safe.
+ */
 final class ShardProgress {
 
     private static final Logger LOG = LoggerFactory.getLogger(ShardProgress.class);
@@ -25,16 +36,15 @@ final class ShardProgress {
     private final ShardRows rows;
     private final LetterRows letterRows;
     private final Holds holds;
-    private long number;
+    private long lastMarked; // the number of the last batch that was marked as published
 
-    /** {@code number} identifies the last batch that was marked as published. */
-    ShardProgress(Statements sql, Lease lease, ShardRows rows, Holds holds, long number) {
+    ShardProgress(Statements sql, Lease lease, ShardRows rows, Holds holds, long lastMarked) {
         this.sql = sql;
         this.lease = lease;
         this.rows = rows;
         this.letterRows = new LetterRows(sql, lease.shard());
         this.holds = holds;
-        this.number = number;
+        this.lastMarked = lastMarked;
     }
 
     /**
@@ -42,7 +52,7 @@ final class ShardProgress {
      * shard's next owner.
      */
     BatchNote prepare(Batch.Part part, boolean holding) throws SQLException {
-        BatchNote note = BatchNote.of(number + 1, part.rows());
+        BatchNote note = BatchNote.of(lastMarked + 1, part.rows());
         List<Letter> letters = part.letters();
         if (letters.isEmpty()) {
             return note;
@@ -71,30 +81,29 @@ final class ShardProgress {
 
     void mark(BatchNote note) throws SQLException {
         int marked = holds.mark(rows, note);
-        if (marked != note.seqs().size() && !(letterRows.wasAnnounced(note) && isAt(note.number()))) {
+        if (marked != note.seqs().size() && !isMarkedDespiteRedrive(note)) {
             throw new SQLException("Batch " + note.number() + " of shard " + lease.shard() + " has "
                     + note.seqs().size() + " events, but " + marked
                     + " were marked as published: another instance marked the batch, or rows were changed manually.");
         }
-        number = note.number();
+        lastMarked = note.number();
     }
 
     /**
      * Marks Kafka's last batch as published if the previous session did not, and returns the number of marked events.
      */
     int recover(BatchNote note) throws SQLException {
-        if (note.number() == number) {
+        if (note.number() == lastMarked) {
             return 0;
         }
-        if (note.number() == number + 1) {
+        if (note.number() == lastMarked + 1) {
             List<String> unmarked = rows.unmarked(note);
-            if ((unmarked.size() == note.seqs().size() && BatchNote.digest(unmarked) == note.digest())
-                    || letterRows.wasAnnounced(note)) {
+            if (isOfThisDatabase(note, unmarked)) {
                 mark(note);
                 return unmarked.size();
             }
         }
-        if (!isAt(number)) {
+        if (!isAt(lastMarked)) {
             // Continuing would reuse a batch number, and the next batch would appear to be marked already.
             throw new SQLException("The previous session has just marked its last batch");
         }
@@ -104,10 +113,25 @@ final class ShardProgress {
                         + " transactions. Unmarked events will be published.",
                 lease.shard(),
                 note.number(),
-                number);
+                lastMarked);
         return 0;
     }
 
+    /**
+     * Whether Kafka's batch has these rows, and not those of a restored or copied database. The ids show that, unless a redrive has
+     * replaced one of the rows. That needs a dead letter, and {@link #prepare} has then stored the note itself.
+     */
+    private boolean isOfThisDatabase(BatchNote note, List<String> unmarkedIds) throws SQLException {
+        boolean sameEvents = unmarkedIds.size() == note.seqs().size() && BatchNote.digest(unmarkedIds) == note.digest();
+        return sameEvents || letterRows.wasAnnounced(note);
+    }
+
+    /** A redrive can replace a row as soon as Kafka has its dead letter, so a batch with dead letters may have fewer rows to mark. */
+    private boolean isMarkedDespiteRedrive(BatchNote note) throws SQLException {
+        return letterRows.wasAnnounced(note) && isAt(note.number());
+    }
+
+    /** Whether this session still has the shard's lease, and the database's last batch is that one. */
     private boolean isAt(long batch) throws SQLException {
         return ShardTable.batchIfLeased(sql.connection(), sql.table(), lease).equals(OptionalLong.of(batch));
     }
