@@ -36,7 +36,8 @@ class ConnectorSettingsPageTest {
 
         defaults.forEach((key, value) -> assertThat(rows)
                 .as(key)
-                .anyMatch(row -> row.contains("`" + key + "`") && row.contains("`" + value + "`")));
+                .anyMatch(row -> row.contains("`" + key + "=" + value + "`")
+                        || (row.contains("`" + key + "`") && row.contains("`" + value + "`"))));
     }
 
     private static String section(String name) throws IOException {

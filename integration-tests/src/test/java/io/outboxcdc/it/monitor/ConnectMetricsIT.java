@@ -1,6 +1,7 @@
 package io.outboxcdc.it.monitor;
 
 import com.sun.tools.attach.VirtualMachine;
+import io.outboxcdc.it.fixture.DocumentedBlocks;
 import io.outboxcdc.it.fixture.OutboxRow;
 import io.outboxcdc.it.fixture.TestHome;
 import io.outboxcdc.it.fixture.WatchedPipeline;
@@ -92,7 +93,7 @@ class ConnectMetricsIT {
 
     @Test
     void everythingThatTheRouterCountsIsThere() throws IOException {
-        String page = Files.readString(TestHome.path().resolve("docs/reference/connector-settings.md"));
+        String page = DocumentedBlocks.text("docs/reference/connector-settings.md#metrics");
         List<String> expected = page.lines()
                 .filter(line -> line.startsWith("| `"))
                 .flatMap(line -> series(line.split("\\|", -1)))
