@@ -24,7 +24,15 @@ class ReferencePageTest {
     private static final Path PAGE = Path.of("../docs/reference/outboxctl.md");
     private static final String MARKER = "<!-- The rest is generated from the commands' help. -->\n";
 
-    /** The page's introduction describes these flags and exit codes once for all commands. */
+    private static final String EXIT_CODES = """
+
+            ### Exit codes
+
+            A command exits with 0 for success, 1 for a failure, 2 for invalid arguments, and 130 if it is interrupted. Some also report a result:
+
+            """;
+
+    /** The page describes these flags and exit codes once for all commands. */
     private static final List<String> SHARED_FLAGS = List.of(
             "--help",
             "--version",
@@ -37,18 +45,21 @@ class ReferencePageTest {
             "--connect-url",
             "--connect-user");
 
-    private static final List<String> SHARED_EXIT_CODES =
-            List.of("failed", "the command failed", "could not check", "invalid arguments");
+    private static final List<String> SHARED_EXIT_CODES = List.of("0", "1", "2", "130");
 
     @Test
     void thePageMatchesTheCommandsHelp() throws IOException {
         String page = Files.readString(PAGE);
         assertThat(page).contains(MARKER);
+        List<CommandSpec> commands = subcommands(Outboxctl.commandLine(Map.of(), new Interruption()))
+                .filter(command -> command.subcommands().isEmpty())
+                .toList();
         String expected = page.substring(0, page.indexOf(MARKER))
                 + MARKER
-                + subcommands(Outboxctl.commandLine(Map.of(), new Interruption()))
-                        .map(ReferencePageTest::section)
-                        .collect(Collectors.joining());
+                + "\n### Arguments\n\n"
+                + commands.stream().map(ReferencePageTest::arguments).collect(Collectors.joining())
+                + EXIT_CODES
+                + commands.stream().map(ReferencePageTest::exitCodes).collect(Collectors.joining());
         if (Boolean.getBoolean("docs.write")) {
             Files.writeString(PAGE, expected);
         }
@@ -60,14 +71,9 @@ class ReferencePageTest {
                 .isEqualTo(expected);
     }
 
-    private static String section(CommandSpec command) {
-        String description =
-                String.join(" ", command.usageMessage().description()).replace("%n", " ");
-        String heading = "\n## " + command.qualifiedName() + "\n\n";
-        if (!command.subcommands().isEmpty()) {
-            return heading + description + "\n";
-        }
-        return heading + description + "\n" + arguments(command) + exitCodes(command);
+    private static String item(CommandSpec command, String text) {
+        String name = command.qualifiedName().substring("outboxctl ".length());
+        return text.isEmpty() ? "" : "- **%s**: %s\n".formatted(name, text);
     }
 
     private static String arguments(CommandSpec command) {
@@ -82,7 +88,7 @@ class ReferencePageTest {
                         command.positionalParameters().stream().map(PositionalParamSpec::paramLabel), flags)
                 .map(argument -> "`" + argument + "`")
                 .collect(Collectors.joining(", "));
-        return arguments.isEmpty() ? "" : "\nArguments: " + arguments + ".\n";
+        return item(command, arguments);
     }
 
     private static String flag(OptionSpec option) {
@@ -95,11 +101,11 @@ class ReferencePageTest {
     }
 
     private static String exitCodes(CommandSpec command) {
-        List<String> codes = command.usageMessage().exitCodeList().entrySet().stream()
-                .filter(code -> !SHARED_EXIT_CODES.contains(code.getValue()))
-                .map(code -> "**" + code.getKey().strip() + "** " + code.getValue())
-                .toList();
-        return codes.size() < 2 ? "" : "\nExit codes: " + String.join(", ", codes) + ".\n";
+        String codes = command.usageMessage().exitCodeList().entrySet().stream()
+                .filter(code -> !SHARED_EXIT_CODES.contains(code.getKey().strip()))
+                .map(code -> "`%s` %s.".formatted(code.getKey().strip(), code.getValue()))
+                .collect(Collectors.joining(" "));
+        return item(command, codes);
     }
 
     /** An alias maps to the same command. */
