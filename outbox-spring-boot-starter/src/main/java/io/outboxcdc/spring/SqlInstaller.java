@@ -3,6 +3,7 @@ package io.outboxcdc.spring;
 import io.outboxcdc.sql.PipelineNames;
 import io.outboxcdc.sql.SqlScripts;
 import io.outboxcdc.sql.TableName;
+import io.outboxcdc.sql.internal.task.SqlTransactions;
 import org.apache.commons.logging.Log;
 import org.apache.commons.logging.LogFactory;
 import org.springframework.beans.factory.InitializingBean;
@@ -63,21 +64,16 @@ record SqlInstaller(
     private void apply(SqlScripts scripts, DataSource target) throws SQLException, InterruptedException {
         LOG.info("Applying the outbox SQL. Creating a replication slot waits for open write transactions to end.");
         try (Connection connection = target.getConnection()) {
-            boolean autoCommit = connection.getAutoCommit();
-            connection.setAutoCommit(true);
-            try {
-                scripts.applyTo(connection, properties.sql().timeout(), LOG::info)
-                        .forEach(script -> script.notices().forEach(notice -> LOG.info(script.name() + ": " + notice)));
-            } catch (SQLTimeoutException e) {
-                throw new IllegalStateException(
-                        "Cannot install the outbox SQL: " + e.getMessage()
-                                + ". Find its session in pg_stat_activity, or raise outbox.sql.timeout.",
-                        e);
-            } finally {
-                if (!connection.isClosed()) {
-                    connection.setAutoCommit(autoCommit);
-                }
-            }
+            SqlTransactions.inAutoCommit(
+                    connection,
+                    () -> scripts.applyTo(connection, properties.sql().timeout(), LOG::info)
+                            .forEach(script ->
+                                    script.notices().forEach(notice -> LOG.info(script.name() + ": " + notice))));
+        } catch (SQLTimeoutException e) {
+            throw new IllegalStateException(
+                    "Cannot install the outbox SQL: " + e.getMessage()
+                            + ". Find its session in pg_stat_activity, or raise outbox.sql.timeout.",
+                    e);
         }
     }
 }

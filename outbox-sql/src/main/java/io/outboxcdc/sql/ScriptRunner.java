@@ -1,6 +1,7 @@
 package io.outboxcdc.sql;
 
 import io.outboxcdc.sql.internal.task.Jdbc;
+import io.outboxcdc.sql.internal.task.SqlTransactions;
 import org.postgresql.util.PSQLException;
 import org.postgresql.util.ServerErrorMessage;
 
@@ -23,30 +24,23 @@ final class ScriptRunner {
             Connection connection, List<String> prologue, SqlScript script, Map<String, String> settings)
             throws SQLException {
         List<String> notices = new ArrayList<>();
-        connection.setAutoCommit(false);
-        try (Statement own = connection.createStatement()) {
-            for (String sql : prologue) {
-                own.execute(sql);
+        SqlTransactions.run(connection, () -> {
+            try (Statement own = connection.createStatement()) {
+                for (String sql : prologue) {
+                    own.execute(sql);
+                }
+                for (Map.Entry<String, String> setting : settings.entrySet()) {
+                    // Local to this transaction, so that nothing is left in the session.
+                    Jdbc.execute(connection, "SELECT set_config(?, ?, true)", setting.getKey(), setting.getValue());
+                }
+                for (SqlScript.Statement statement : script.statements()) {
+                    execute(connection, script, statement, notices);
+                }
+                // The scripts keep the caller's search path in a session variable, because psql may run them without a
+                // transaction.
+                own.execute("RESET outbox_script.path");
             }
-            for (Map.Entry<String, String> setting : settings.entrySet()) {
-                // Local to this transaction, so that nothing is left in the session.
-                Jdbc.execute(connection, "SELECT set_config(?, ?, true)", setting.getKey(), setting.getValue());
-            }
-            for (SqlScript.Statement statement : script.statements()) {
-                execute(connection, script, statement, notices);
-            }
-            // The scripts keep the caller's search path in a session variable, because psql may run them without a
-            // transaction.
-            own.execute("RESET outbox_script.path");
-            connection.commit();
-        } catch (SQLException | RuntimeException e) {
-            rollback(connection, e);
-            throw e;
-        } finally {
-            if (!connection.isClosed()) {
-                connection.setAutoCommit(true);
-            }
-        }
+        });
         return List.copyOf(notices);
     }
 
@@ -80,13 +74,5 @@ final class ScriptRunner {
 
     private static String withoutEnd(String sentence) {
         return sentence.endsWith(".") ? sentence.substring(0, sentence.length() - 1) : sentence;
-    }
-
-    private static void rollback(Connection connection, Exception failure) {
-        try {
-            connection.rollback();
-        } catch (SQLException e) {
-            failure.addSuppressed(e);
-        }
     }
 }

@@ -9,9 +9,9 @@ import io.outboxcdc.delivery.verify.VerifyOptions;
 import io.outboxcdc.pipeline.model.Pipeline;
 import io.outboxcdc.pipeline.model.Shard;
 import io.outboxcdc.pipeline.postgres.DatabaseAddress;
-import io.outboxcdc.pipeline.postgres.Sql;
 import io.outboxcdc.pipeline.postgres.SqlErrors;
 import io.outboxcdc.pipeline.postgres.table.AuditFindingsTable;
+import io.outboxcdc.sql.internal.task.SqlTransactions;
 import org.apache.kafka.common.KafkaException;
 import org.apache.kafka.common.errors.AuthorizationException;
 
@@ -117,7 +117,7 @@ public final class Audit {
             store.setObstacle(scope.retentionProblem(store).orElse(awaited));
         } catch (SQLException | RuntimeException e) {
             if (!connection.isClosed()) {
-                Sql.endTransaction(connection);
+                SqlTransactions.end(connection);
                 store.setObstacle(describe(e) + AuditGrants.missing(connection, scope, e));
             }
             throw e;

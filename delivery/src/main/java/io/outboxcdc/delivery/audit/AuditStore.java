@@ -5,6 +5,8 @@ import io.outboxcdc.delivery.checkpoint.LogPositions;
 import io.outboxcdc.pipeline.postgres.Sql;
 import io.outboxcdc.pipeline.postgres.table.AuditFindingsTable;
 import io.outboxcdc.sql.internal.Poolers;
+import io.outboxcdc.sql.internal.task.SqlTransactions;
+import io.outboxcdc.sql.internal.task.SqlTransactions.Work;
 
 import java.sql.Connection;
 import java.sql.SQLException;
@@ -16,11 +18,6 @@ import java.util.UUID;
 
 /** One pipeline's state and checkpoints. They are in the outbox's database, so a failover or restore takes them back together with the rows. */
 record AuditStore(Connection connection, AuditFindingsTable findings) {
-
-    /** The statements of one transaction. */
-    interface Work<T> {
-        T run() throws SQLException;
-    }
 
     /**
      * Stores the routing digest. A task restarts some time after its configuration changes, so a new digest counts only from the next
@@ -61,12 +58,12 @@ record AuditStore(Connection connection, AuditFindingsTable findings) {
     }
 
     /** Runs a transaction that reads an outbox. */
-    <T> T scan(Work<T> work) throws SQLException {
+    <T> T scan(Work<T, SQLException> work) throws SQLException {
         return inTransaction("SET LOCAL lock_timeout = '5s'; SET LOCAL jit = off", work);
     }
 
     /** Runs a transaction that excludes other monitors. Its settings are local, for the sake of connection poolers. */
-    <T> T write(Work<T> work) throws SQLException {
+    <T> T write(Work<T, SQLException> work) throws SQLException {
         String settings =
                 "SET TRANSACTION ISOLATION LEVEL READ COMMITTED, READ WRITE; SET LOCAL synchronous_commit = local; SET LOCAL lock_timeout = '30s'";
         return inTransaction(settings, () -> {
@@ -79,17 +76,12 @@ record AuditStore(Connection connection, AuditFindingsTable findings) {
         });
     }
 
-    private <T> T inTransaction(String settings, Work<T> work) throws SQLException {
-        connection.setAutoCommit(false);
-        try {
+    private <T> T inTransaction(String settings, Work<T, SQLException> work) throws SQLException {
+        return SqlTransactions.call(connection, () -> {
             Sql.execute(connection, settings);
             Sql.texts(connection, LIFT_TIMEOUTS, true);
-            T result = work.run();
-            connection.commit();
-            return result;
-        } finally {
-            Sql.endTransaction(connection);
-        }
+            return work.run();
+        });
     }
 
     void setObstacle(String reason) throws SQLException {

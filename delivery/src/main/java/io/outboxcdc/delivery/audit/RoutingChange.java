@@ -8,6 +8,7 @@ import io.outboxcdc.pipeline.postgres.catalog.CatalogReader;
 import io.outboxcdc.pipeline.postgres.catalog.CatalogTable;
 import io.outboxcdc.sql.TableName;
 import io.outboxcdc.sql.internal.task.RoutingDigest;
+import io.outboxcdc.sql.internal.task.SqlTransactions;
 
 import java.sql.Connection;
 import java.sql.SQLException;
@@ -37,18 +38,20 @@ public final class RoutingChange {
         String name = Shard.of(pipeline.slot().get()).base();
         try (Connection connection = database.connect()) {
             List<CatalogTable> tables = new CatalogReader(connection).outboxTables(pipeline);
-            connection.setAutoCommit(false);
-            Sql.execute(
-                    connection,
-                    "SET TRANSACTION READ WRITE; SET LOCAL synchronous_commit = local; SET LOCAL lock_timeout = '5s'");
-            for (CatalogTable table : tables) {
-                TableName state = Sql.related(table.id(), "audit_state");
-                if (Sql.exists(connection, state, "routed_xid")) {
-                    Sql.execute(
-                            connection, "UPDATE " + state.sql() + " SET routed_xid = NULL WHERE pipeline = ?", name);
+            SqlTransactions.run(connection, () -> {
+                Sql.execute(
+                        connection,
+                        "SET TRANSACTION READ WRITE; SET LOCAL synchronous_commit = local; SET LOCAL lock_timeout = '5s'");
+                for (CatalogTable table : tables) {
+                    TableName state = Sql.related(table.id(), "audit_state");
+                    if (Sql.exists(connection, state, "routed_xid")) {
+                        Sql.execute(
+                                connection,
+                                "UPDATE " + state.sql() + " SET routed_xid = NULL WHERE pipeline = ?",
+                                name);
+                    }
                 }
-            }
-            connection.commit();
+            });
         }
     }
 }

@@ -9,6 +9,7 @@ import io.outboxcdc.pipeline.operation.ProgressLog;
 import io.outboxcdc.pipeline.postgres.Sql;
 import io.outboxcdc.pipeline.postgres.SqlErrors;
 import io.outboxcdc.sql.internal.Poolers;
+import io.outboxcdc.sql.internal.task.SqlTransactions;
 import io.outboxcdc.sql.internal.task.WalEnd;
 
 import java.sql.Connection;
@@ -113,7 +114,7 @@ public final class OutboxDatabase implements AutoCloseable {
         }
         OrderSource order = order(all.stream().anyMatch(MappedTable::isRelayed), commitTimes);
         String scope = Poolers.adapt(connection) ? "LOCAL" : "SESSION";
-        connection.setAutoCommit(false);
+        SqlTransactions.begin(connection);
         Sql.execute(connection, "SET TRANSACTION ISOLATION LEVEL REPEATABLE READ, READ ONLY; SET LOCAL jit = off");
         // Rows that a policy hides from this role would look deleted.
         Sql.execute(connection, "SET " + scope + " row_security = off");
@@ -136,8 +137,7 @@ public final class OutboxDatabase implements AutoCloseable {
                 published.add("(" + table.isPublishedUpTo(Sql.text(connection, table.lastUnpublished())) + ")");
             }
         }
-        connection.commit();
-        connection.setAutoCommit(true);
+        SqlTransactions.commitAndEnd(connection);
         return new RowsRead(
                 selected,
                 rowsSelected,
@@ -154,7 +154,7 @@ public final class OutboxDatabase implements AutoCloseable {
     @Override
     public void close() throws SQLException {
         if (borrowed) {
-            connection.setAutoCommit(true);
+            SqlTransactions.commitAndEnd(connection);
         } else {
             connection.close();
         }

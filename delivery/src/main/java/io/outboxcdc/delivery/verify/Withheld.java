@@ -166,13 +166,11 @@ final class Withheld {
     /** The sorted digests of the queries' event ids. */
     private long[] digests(List<String> queries) throws SQLException {
         LongStream.Builder found = LongStream.builder();
-        boolean autoCommit = connection.getAutoCommit();
-        // The driver streams rows only inside a transaction.
-        connection.setAutoCommit(false);
+
         for (String query : queries) {
-            Sql.forEach(connection, query, row -> found.add(digest(row.getString("event_id"))));
+            Sql.stream(connection, query, row -> found.add(digest(row.getString("event_id"))));
         }
-        connection.setAutoCommit(autoCommit);
+
         return found.build().sorted().toArray();
     }
 

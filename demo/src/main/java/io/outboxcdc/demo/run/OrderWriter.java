@@ -2,6 +2,7 @@ package io.outboxcdc.demo.run;
 
 import io.outboxcdc.delivery.ledger.Ledger;
 import io.outboxcdc.sql.internal.task.Jdbc;
+import io.outboxcdc.sql.internal.task.SqlTransactions;
 import io.outboxcdc.stack.PostgresAddress;
 import org.jspecify.annotations.Nullable;
 
@@ -94,7 +95,7 @@ final class OrderWriter implements AutoCloseable {
             open.setNetworkTimeout(Runnable::run, ANSWER_MILLIS);
             DemoSchema.enter(open);
             Jdbc.execute(open, "INSERT INTO outbox_demo.writer (id) VALUES (?) ON CONFLICT DO NOTHING", id);
-            open.setAutoCommit(false);
+            SqlTransactions.begin(open);
         }
         return open;
     }

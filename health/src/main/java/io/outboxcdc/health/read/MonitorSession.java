@@ -2,6 +2,7 @@ package io.outboxcdc.health.read;
 
 import io.outboxcdc.pipeline.postgres.DatabaseAddress;
 import io.outboxcdc.pipeline.postgres.Sql;
+import io.outboxcdc.sql.internal.task.SqlTransactions;
 import org.postgresql.PGConnection;
 import org.postgresql.jdbc.AutoSave;
 
@@ -54,20 +55,17 @@ record MonitorSession(Connection connection, boolean pooled) {
             return query.on(connection);
         }
         PGConnection driver = connection.unwrap(PGConnection.class);
-        connection.setAutoCommit(false);
-        try (Statement statement = connection.createStatement()) {
-            statement.execute("SET TRANSACTION ISOLATION LEVEL READ COMMITTED, READ ONLY; SET LOCAL "
-                    + String.join("; SET LOCAL ", SETTINGS));
-            // A refused optional query must not abort the rest.
-            driver.setAutosave(AutoSave.ALWAYS);
-            return query.on(connection);
-        } finally {
-            if (!connection.isClosed()) {
+        return SqlTransactions.rolledBack(connection, () -> {
+            try (Statement statement = connection.createStatement()) {
+                statement.execute("SET TRANSACTION ISOLATION LEVEL READ COMMITTED, READ ONLY; SET LOCAL "
+                        + String.join("; SET LOCAL ", SETTINGS));
+                // A refused optional query must not abort the rest.
+                driver.setAutosave(AutoSave.ALWAYS);
+                return query.on(connection);
+            } finally {
                 driver.setAutosave(AutoSave.NEVER);
-                connection.rollback();
-                connection.setAutoCommit(true);
             }
-        }
+        });
     }
 
     private static Connection connect(String jdbcUrl, DatabaseTarget target) throws SQLException {

@@ -13,6 +13,7 @@ import io.outboxcdc.pipeline.postgres.Sql;
 import io.outboxcdc.sql.TableName;
 import io.outboxcdc.sql.internal.task.Lsn;
 import io.outboxcdc.sql.internal.task.ServerIdentity;
+import io.outboxcdc.sql.internal.task.SqlTransactions;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -140,19 +141,17 @@ public final class PostgresReader implements AutoCloseable {
     /** Suspends retention. Returns false if the replay is already recorded or done, or {@code outboxctl} moved the slot. */
     public boolean keepEvents(ExpectedSlot slot, PendingReplay replay) throws SQLException {
         Connection open = connection.open();
-        open.setAutoCommit(false);
         try {
-            Sql.execute(open, ServerSql.BEGIN_TO_WRITE);
-            boolean marked = Sql.isTrue(
-                    open,
-                    ServerSql.KEEP_EVENTS.formatted(
-                            Sql.related(publications.table(slot), "keep_events").sql()),
-                    slot.slot(),
-                    replay.registered().toString(),
-                    replay.movedTo().map(Lsn::toString).orElse(null));
-            open.commit();
-            open.setAutoCommit(true);
-            return marked;
+            return SqlTransactions.call(open, () -> {
+                Sql.execute(open, ServerSql.BEGIN_TO_WRITE);
+                return Sql.isTrue(
+                        open,
+                        ServerSql.KEEP_EVENTS.formatted(Sql.related(publications.table(slot), "keep_events")
+                                .sql()),
+                        slot.slot(),
+                        replay.registered().toString(),
+                        replay.movedTo().map(Lsn::toString).orElse(null));
+            });
         } catch (SQLException e) {
             connection.close();
             throw e;

@@ -21,6 +21,7 @@ import io.outboxcdc.pipeline.postgres.slot.SlotHarms;
 import io.outboxcdc.pipeline.postgres.table.TableFindings;
 import io.outboxcdc.sql.TableName;
 import io.outboxcdc.sql.internal.task.Lsn;
+import io.outboxcdc.sql.internal.task.SqlTransactions;
 
 import java.sql.Connection;
 import java.sql.SQLException;
@@ -56,11 +57,12 @@ final class DatabaseReview {
                             connection,
                             catalog.tables().stream().map(CatalogTable::id).toList())
                     .ifPresent(findings::add);
-            connection.setAutoCommit(false);
+
             for (CatalogTable table : catalog.tables()) {
-                Sql.execute(connection, "SET LOCAL statement_timeout = '5s'");
-                findings.addAll(TableFindings.read(connection, table.id(), slot));
-                connection.rollback();
+                findings.addAll(SqlTransactions.rolledBack(connection, () -> {
+                    Sql.execute(connection, "SET LOCAL statement_timeout = '5s'");
+                    return TableFindings.read(connection, table.id(), slot);
+                }));
             }
             return Optional.of(catalog);
         } catch (SQLException e) {

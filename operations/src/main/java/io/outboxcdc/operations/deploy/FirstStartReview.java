@@ -7,6 +7,7 @@ import io.outboxcdc.pipeline.postgres.SqlErrors;
 import io.outboxcdc.pipeline.postgres.catalog.CatalogReader;
 import io.outboxcdc.pipeline.postgres.catalog.CatalogTable;
 import io.outboxcdc.sql.internal.task.RecoveryOption;
+import io.outboxcdc.sql.internal.task.SqlTransactions;
 
 import java.sql.Connection;
 import java.sql.SQLException;
@@ -46,7 +47,7 @@ record FirstStartReview(Connection connection, Pipeline pipeline, String slot) {
     private List<Finding> findings(CatalogTable table) throws SQLException {
         String object = "table " + table.id().unquoted();
         // Within one transaction, age() has one reference point.
-        connection.setAutoCommit(false);
+        SqlTransactions.begin(connection);
         try {
             Sql.execute(connection, "SET LOCAL statement_timeout = '20s'");
             String earlier = "SELECT FROM " + table.id().sql() + " WHERE age(xmin) > ? LIMIT 1";
@@ -69,7 +70,7 @@ record FirstStartReview(Connection connection, Pipeline pipeline, String slot) {
                             + SqlErrors.firstLine(e),
                     "If it may, run outboxctl verify after the deployment."));
         } finally {
-            Sql.endTransaction(connection);
+            SqlTransactions.end(connection);
         }
     }
 

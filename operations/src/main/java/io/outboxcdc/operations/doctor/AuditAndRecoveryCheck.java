@@ -13,6 +13,7 @@ import io.outboxcdc.pipeline.postgres.catalog.CatalogTable;
 import io.outboxcdc.pipeline.postgres.table.AuditAdvice;
 import io.outboxcdc.pipeline.postgres.table.AuditReading;
 import io.outboxcdc.sql.TableName;
+import io.outboxcdc.sql.internal.task.SqlTransactions;
 
 import java.sql.Connection;
 import java.sql.SQLException;
@@ -58,7 +59,7 @@ final class AuditAndRecoveryCheck {
     private static List<Finding> recovery(DeploymentRequest target) {
         try (Connection connection = target.database().orElseThrow().connect()) {
             // Reading a default or a row filter waits for a migration's lock. SET LOCAL is safe in a pooled session.
-            connection.setAutoCommit(false);
+            SqlTransactions.begin(connection);
             Sql.execute(connection, "SET LOCAL lock_timeout = '2s'");
             return new RecoveryReadiness(connection, Pipeline.of(target.settings())).findings();
         } catch (SQLException | OperationException e) {

@@ -9,6 +9,7 @@ import io.outboxcdc.sql.TableName;
 import io.outboxcdc.sql.internal.task.Jdbc;
 import io.outboxcdc.sql.internal.task.ReplicationMessage;
 import io.outboxcdc.sql.internal.task.ReplicationMessage.Relation;
+import io.outboxcdc.sql.internal.task.SqlTransactions;
 
 import java.nio.ByteBuffer;
 import java.sql.Connection;
@@ -81,7 +82,7 @@ public final class SlotBoundary {
             throws SQLException, InterruptedException {
         // A commit is in the WAL before its rows are visible, especially while it waits for a synchronous standby.
         OpenTransactions.awaitWriters(connection, MappedTable.ids(tables), progress);
-        connection.setAutoCommit(false);
+        SqlTransactions.begin(connection);
         Sql.execute(connection, "SET TRANSACTION ISOLATION LEVEL REPEATABLE READ");
         return new SlotBoundary(connection, tables, Sql.text(connection, "SELECT pg_current_snapshot()"));
     }

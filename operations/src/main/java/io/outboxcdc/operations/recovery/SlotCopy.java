@@ -15,6 +15,7 @@ import io.outboxcdc.sql.TableName;
 import io.outboxcdc.sql.internal.task.ReplicationMessage;
 import io.outboxcdc.sql.internal.task.ReplicationMessage.Kind;
 import io.outboxcdc.sql.internal.task.ReplicationMessage.Relation;
+import io.outboxcdc.sql.internal.task.SqlTransactions;
 import org.postgresql.PGConnection;
 
 import java.nio.ByteBuffer;
@@ -100,20 +101,19 @@ final class SlotCopy implements AutoCloseable {
     void readToEnd() throws SQLException {
         String publication = TableName.quote(pipeline.publication().orElseThrow());
         // The driver fetches in portions only within a transaction.
-        session.setAutoCommit(false);
         do {
             messages = 0;
-            Sql.forEach(
-                    session,
-                    READ,
-                    row -> take(ReplicationMessage.ofDecoded(row.getBytes(1))),
-                    nameFor(slot),
-                    BATCH,
-                    publication);
-            flush();
-            session.commit();
+            SqlTransactions.run(session, () -> {
+                Sql.forEach(
+                        session,
+                        READ,
+                        row -> take(ReplicationMessage.ofDecoded(row.getBytes(1))),
+                        nameFor(slot),
+                        BATCH,
+                        publication);
+                flush();
+            });
         } while (messages >= BATCH);
-        session.setAutoCommit(true);
     }
 
     /** What a replay could not restore of all that was read. It looks up every row again, since any may have been deleted. */

@@ -6,6 +6,7 @@ import io.outboxcdc.operations.slot.RecoverySession;
 import io.outboxcdc.pipeline.Poll;
 import io.outboxcdc.pipeline.postgres.DatabaseAddress;
 import io.outboxcdc.pipeline.postgres.Sql;
+import io.outboxcdc.sql.internal.task.SqlTransactions;
 
 import java.sql.Connection;
 import java.sql.SQLException;
@@ -32,10 +33,7 @@ enum SlotCoverage {
         try (Connection control = RecoverySession.open(address, TIMEOUT)) {
             boolean complete;
             try (SlotStream stream = SlotStream.open(address, control, slot, publication, false)) {
-                connection.setAutoCommit(false);
-                complete = holdsAll(missing, stream);
-            } finally {
-                Sql.endTransaction(connection);
+                complete = SqlTransactions.rolledBack(connection, () -> holdsAll(missing, stream));
             }
             // The server takes a moment to notice that the stream has ended.
             Poll.until(() -> Sql.isTrue(control, ACTIVE, slot), active -> !active, TIMEOUT, PAUSE);

@@ -8,8 +8,8 @@ import io.outboxcdc.operations.recovery.selection.SelectionScope;
 import io.outboxcdc.operations.replay.ReplayQueue;
 import io.outboxcdc.operations.slot.NewSlot;
 import io.outboxcdc.pipeline.operation.ProgressLog;
-import io.outboxcdc.pipeline.postgres.Sql;
 import io.outboxcdc.sql.internal.task.ListPosition;
+import io.outboxcdc.sql.internal.task.SqlTransactions;
 
 import java.sql.Connection;
 import java.sql.SQLException;
@@ -35,32 +35,25 @@ record SlotListing(MissingEvents missing, ProgressLog progress) {
 
     /** A dry run, which stores no list. It may cache its selection in temporary tables, for {@link #begin} to reuse. */
     Trial rehearse() throws SQLException {
-        connection().setAutoCommit(false);
-        try {
+        return SqlTransactions.rolledBack(connection(), () -> {
             Selected selected = missing.selectCompared();
             Trial trial = new Trial(
                     Rehearsal.of(missing.scope(), selected, Optional.empty()),
                     new ListSupport(connection(), missing.scope().outbox()).obstacle(selected.rows()));
             missing.cache(selected);
             return trial;
-        } finally {
-            Sql.endTransaction(connection());
-        }
+        });
     }
 
     /** Stores the events that the comparison found missing. Call it once the connector has stopped. */
     Draft begin(String publication) throws SQLException {
         SelectionScope scope = missing.scope();
-        connection().setAutoCommit(false);
-        try {
+        return SqlTransactions.call(connection(), () -> {
             ListWriter list = new ListWriter(connection(), scope.outbox(), scope.slot(), publication);
             Selected planned = missing.selectCompared();
             append(list, planned);
-            connection().commit();
             return new Draft(list, planned, publication);
-        } finally {
-            Sql.endTransaction(connection());
-        }
+        });
     }
 
     /** Appends the events that were committed between the comparison and the start of the new slot. */
@@ -80,7 +73,7 @@ record SlotListing(MissingEvents missing, ProgressLog progress) {
             connection().commit();
             return new Completed(start, draft.planned().duplicates() + added.duplicates());
         } finally {
-            Sql.endTransaction(connection());
+            SqlTransactions.end(connection());
         }
     }
 

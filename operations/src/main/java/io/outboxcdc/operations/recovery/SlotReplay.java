@@ -18,6 +18,7 @@ import io.outboxcdc.pipeline.postgres.AdvisoryLock;
 import io.outboxcdc.pipeline.postgres.DatabaseAddress;
 import io.outboxcdc.pipeline.postgres.Sql;
 import io.outboxcdc.sql.internal.task.Lsn;
+import io.outboxcdc.sql.internal.task.SqlTransactions;
 
 import java.sql.Connection;
 import java.sql.SQLException;
@@ -92,8 +93,7 @@ public final class SlotReplay {
     /** With {@code keepsSlot}, the WAL that the current slot already retains counts towards the WAL limit. */
     Rehearsal rehearse(boolean keepsSlot) throws SQLException {
         SlotChange.refuse(slot, RecoveryRisks.unavailableStandbys(connection, slot));
-        connection.setAutoCommit(false);
-        try {
+        return SqlTransactions.rolledBack(connection, () -> {
             ReplayQueue queue = ReplayQueue.withoutSaving(connection, tables);
             Selected selected = missing().selectCurrent(queue);
             WalEstimate own = WalEstimate.of(connection, queue.table());
@@ -108,9 +108,7 @@ public final class SlotReplay {
             List<String> otherSlots = OtherSlots.read(connection, tables, List.of(slot));
             return Rehearsal.of(
                     scope, selected, Optional.of(new Rehearsal.Reinsertion(refused, effects, otherSlots, wal)));
-        } finally {
-            Sql.endTransaction(connection);
-        }
+        });
     }
 
     /**
@@ -148,7 +146,7 @@ public final class SlotReplay {
                 connection.commit();
             }
         } finally {
-            Sql.endTransaction(connection);
+            SqlTransactions.end(connection);
         }
     }
 
@@ -179,10 +177,10 @@ public final class SlotReplay {
                 SlotStream stream = SlotStream.open(address, control, slot, publication, usesStockConnector)) {
             // A large backlog can take arbitrarily long. The watchdog thread of WritePause detects a hung server.
             RecoverySession.setTimeout(connection, Duration.ZERO);
-            connection.setAutoCommit(false);
+            SqlTransactions.begin(connection);
             result = reinsertAndCommit(control, stream, progress);
         } finally {
-            Sql.endTransaction(connection);
+            SqlTransactions.end(connection);
         }
         RecoverySession.setTimeout(connection, timeout);
         return result;

@@ -11,6 +11,7 @@ import io.outboxcdc.pipeline.model.ColumnRole;
 import io.outboxcdc.pipeline.postgres.Sql;
 import io.outboxcdc.pipeline.postgres.catalog.CatalogReader;
 import io.outboxcdc.sql.TableName;
+import io.outboxcdc.sql.internal.task.SqlTransactions;
 
 import java.sql.SQLException;
 import java.util.HashSet;
@@ -218,7 +219,7 @@ record RedrivePlanner(LetterSource source, RedriveOptions options) {
     /** Finds each letter's row, and lists all rows of the corrected aggregates in {@code neighbour}. */
     private void findRows() throws SQLException {
         source.progress().say("finding the rows");
-        source.connection().setAutoCommit(false);
+        SqlTransactions.begin(source.connection());
         ReplayQueue queue = new ReplayQueue(source.connection(), source.tables());
         queue.select(order -> isLetter(order.table()));
         queue.analyze();
@@ -234,7 +235,7 @@ record RedrivePlanner(LetterSource source, RedriveOptions options) {
                 + " AND NOT EXISTS (SELECT FROM plan WHERE from_relid = event.tableoid AND place = event.ctid)");
         source.execute(NEIGHBOURS.formatted(RowOrder.COLUMNS, queue.table()));
         // Commits, so that no transaction stays open while Kafka is read or the operator decides.
-        source.connection().setAutoCommit(true);
+        SqlTransactions.commitAndEnd(source.connection());
     }
 
     private String isLetter(MappedTable table) {

@@ -91,13 +91,11 @@ record SentRecords(LetterSource source) {
     /** A fixed-size filter of the planned events' ids and keys. A false match only costs a row in {@code sent}. */
     private IdFilter idsAndKeys() throws SQLException {
         IdFilter filter = new IdFilter(1 << 26);
-        // The driver streams rows only inside a transaction.
-        source.connection().setAutoCommit(false);
-        Sql.forEach(
+        Sql.stream(
                 source.connection(),
                 "SELECT unnest(ARRAY[event, record_key]) FROM plan",
                 row -> filter.add(row.getString(1)));
-        source.connection().setAutoCommit(true);
+
         return filter;
     }
 }

@@ -9,6 +9,7 @@ import io.outboxcdc.pipeline.operation.OperationException;
 import io.outboxcdc.pipeline.postgres.AdvisoryLock;
 import io.outboxcdc.pipeline.postgres.Sql;
 import io.outboxcdc.sql.TableName;
+import io.outboxcdc.sql.internal.task.SqlTransactions;
 import org.apache.kafka.clients.consumer.ConsumerRecord;
 
 import java.sql.SQLException;
@@ -100,7 +101,7 @@ public final class StagedLetters {
 
     /** Resolves the selected letters without publishing their events. */
     public void applyDiscard() throws SQLException {
-        source.connection().setAutoCommit(false);
+        SqlTransactions.begin(source.connection());
         journal();
         resolve("discarded", "SELECT target, event FROM letter WHERE selected");
         source.connection().commit();

@@ -17,6 +17,7 @@ import io.outboxcdc.pipeline.postgres.Sql;
 import io.outboxcdc.pipeline.postgres.catalog.ShardReader;
 import io.outboxcdc.pipeline.postgres.table.HoldTables;
 import io.outboxcdc.sql.TableName;
+import io.outboxcdc.sql.internal.task.SqlTransactions;
 import io.outboxcdc.sql.internal.task.WalEnd;
 import org.apache.kafka.clients.admin.Config;
 import org.apache.kafka.clients.consumer.ConsumerRecord;
@@ -83,7 +84,7 @@ public final class Arrivals implements AutoCloseable {
 
     /** Watches the topics of the aggregate types that a query returns. Returns the compacted ones, if that is known. */
     public Optional<List<String>> watch(String types) throws SQLException, InterruptedException {
-        connection.setAutoCommit(true);
+        SqlTransactions.commitAndEnd(connection);
         routes.addAll(read(kafka -> new Routes(outbox, topics, kafka.topics(), topic -> false)
                         .load(connection, outbox.selected(connection), table -> types))
                 .orElse(List.of()));
@@ -125,7 +126,7 @@ public final class Arrivals implements AutoCloseable {
             String ids, Predicate<ConsumerRecord<?, ?>> isOurs, List<String> slots, Duration atMost)
             throws SQLException, InterruptedException {
         long start = System.nanoTime();
-        connection.setAutoCommit(true);
+        SqlTransactions.commitAndEnd(connection);
         String position = Sql.text(connection, "SELECT " + WalEnd.SQL + "::text");
         String[] shards = new ShardReader(connection).slots(slots).toArray(String[]::new);
         Sql.execute(

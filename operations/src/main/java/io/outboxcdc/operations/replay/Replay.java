@@ -11,6 +11,7 @@ import io.outboxcdc.pipeline.postgres.Sql;
 import io.outboxcdc.pipeline.postgres.catalog.ShardReader;
 import io.outboxcdc.pipeline.postgres.table.HoldTables;
 import io.outboxcdc.sql.TableName;
+import io.outboxcdc.sql.internal.task.SqlTransactions;
 
 import java.sql.Connection;
 import java.sql.SQLException;
@@ -67,7 +68,7 @@ public record Replay(Connection connection, OutboxTables outbox, List<MappedTabl
         Optional<List<String>> compacted = arrivals.watch(LaterEvents.TYPES);
         boolean follows = later.exempt(arrivals.uncompactedTypes());
         Sql.execute(connection, CREATE_PLANNED);
-        connection.setAutoCommit(false);
+        SqlTransactions.begin(connection);
         ReplayQueue queue = select(follows ? LaterEvents::condition : selection::condition, slots);
         if (follows) {
             later.trim(queue);

@@ -6,6 +6,7 @@ import io.outboxcdc.pipeline.deadletter.DeadLetterJournal;
 import io.outboxcdc.pipeline.postgres.Sql;
 import io.outboxcdc.pipeline.postgres.SqlErrors;
 import io.outboxcdc.sql.TableName;
+import io.outboxcdc.sql.internal.task.SqlTransactions;
 
 import java.sql.Connection;
 import java.sql.SQLException;
@@ -57,7 +58,7 @@ public record RowOrigins(TableName table) {
     /** Creates or prunes the tables, and leaves auto-commit off. A failure is only reported, because delivery comes before order. */
     public static void prepare(Connection connection, OutboxTables tables, boolean prune, Consumer<String> progress)
             throws SQLException {
-        connection.setAutoCommit(false);
+        SqlTransactions.begin(connection);
         for (MappedTable outbox : tables.selected(connection)) {
             try {
                 Sql.execute(connection, "SET LOCAL lock_timeout = '2s'; SET LOCAL row_security = off");

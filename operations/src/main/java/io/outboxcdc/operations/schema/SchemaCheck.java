@@ -9,6 +9,7 @@ import io.outboxcdc.pipeline.postgres.DatabaseAddress;
 import io.outboxcdc.pipeline.postgres.Sql;
 import io.outboxcdc.pipeline.postgres.catalog.CatalogReader;
 import io.outboxcdc.pipeline.postgres.catalog.CatalogTable;
+import io.outboxcdc.sql.internal.task.SqlTransactions;
 
 import java.sql.Connection;
 import java.sql.SQLException;
@@ -43,7 +44,7 @@ public final class SchemaCheck {
                 return findings;
             }
             // In a transaction, so that a pooler does not keep the setting.
-            connection.setAutoCommit(false);
+            SqlTransactions.begin(connection);
             Sql.execute(connection, "SET LOCAL lock_timeout = '5s'");
             for (CatalogTable table : new CatalogReader(connection).outboxTables(Pipeline.of(settings))) {
                 compare(new SchemaReader(connection).outbox(table.id()), plugin.get())

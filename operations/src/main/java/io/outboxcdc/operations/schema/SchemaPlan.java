@@ -4,6 +4,7 @@ import io.outboxcdc.pipeline.operation.OperationException;
 import io.outboxcdc.pipeline.postgres.Sql;
 import io.outboxcdc.sql.PipelineNames;
 import io.outboxcdc.sql.internal.Poolers;
+import io.outboxcdc.sql.internal.task.SqlTransactions;
 
 import java.sql.Connection;
 import java.sql.SQLException;
@@ -52,13 +53,10 @@ public record SchemaPlan(
             boolean hasWriters)
             throws SQLException {
         Poolers.adapt(connection);
-        connection.setAutoCommit(false);
-        try {
+        return SqlTransactions.rolledBack(connection, () -> {
             Sql.execute(connection, "SET LOCAL lock_timeout = '30s'");
             return read(new SchemaReader(connection), names, given, only, hasWriters);
-        } finally {
-            Sql.endTransaction(connection);
-        }
+        });
     }
 
     private static SchemaPlan read(

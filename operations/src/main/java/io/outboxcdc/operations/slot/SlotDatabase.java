@@ -11,6 +11,7 @@ import io.outboxcdc.pipeline.postgres.slot.ComparisonMark;
 import io.outboxcdc.pipeline.postgres.slot.SlotRegistration;
 import io.outboxcdc.sql.TableName;
 import io.outboxcdc.sql.internal.task.Lsn;
+import io.outboxcdc.sql.internal.task.SqlTransactions;
 import io.outboxcdc.sql.internal.task.StalledReader;
 
 import java.sql.Connection;
@@ -205,14 +206,10 @@ public final class SlotDatabase {
 
     /** Like {@link #register}, but retention waits until the task has published the slot's list. */
     public void registerAfterList(String publication) throws SQLException {
-        connection.setAutoCommit(false);
-        try {
+        SqlTransactions.run(connection, () -> {
             registry.register(publication);
             registry.markListed();
-            connection.commit();
-        } finally {
-            Sql.endTransaction(connection);
-        }
+        });
     }
 
     /** Whether a task reads the slot, or has let go of it until it can take more, as during a long recovery list. */
@@ -263,14 +260,10 @@ public final class SlotDatabase {
 
     /** Updates the registry in the same transaction, because maintenance treats an idle slot that moves as having skipped events. */
     private void advance(Lsn to) throws SQLException {
-        connection.setAutoCommit(false);
-        try {
+        SqlTransactions.run(connection, () -> {
             registry.noteAdvance();
             Sql.execute(connection, "SELECT pg_replication_slot_advance(?, ?::pg_lsn)", name, to.toString());
-            connection.commit();
-        } finally {
-            Sql.endTransaction(connection);
-        }
+        });
     }
 
     public SlotRegistry registry() {

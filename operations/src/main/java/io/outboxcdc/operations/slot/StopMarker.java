@@ -5,6 +5,7 @@ import io.outboxcdc.delivery.table.OutboxTables;
 import io.outboxcdc.operations.replay.SideTable;
 import io.outboxcdc.pipeline.postgres.Sql;
 import io.outboxcdc.sql.TableName;
+import io.outboxcdc.sql.internal.task.SqlTransactions;
 
 import java.sql.Connection;
 import java.sql.SQLException;
@@ -21,8 +22,7 @@ record StopMarker(Connection connection, String slot, TableName outbox) {
 
     /** Creates the table unless it exists. The connection is in auto-commit mode. */
     void install(OutboxTables captured) throws SQLException {
-        connection.setAutoCommit(false);
-        try {
+        SqlTransactions.run(connection, () -> {
             if (!exists()) {
                 SideTable.create(
                         connection,
@@ -31,10 +31,7 @@ record StopMarker(Connection connection, String slot, TableName outbox) {
                         outbox);
                 SideTable.keepUnpublished(connection, table(), captured);
             }
-            connection.commit();
-        } finally {
-            Sql.endTransaction(connection);
-        }
+        });
     }
 
     /** The outbox's owner, if this login can neither write the table nor create it for that owner. */

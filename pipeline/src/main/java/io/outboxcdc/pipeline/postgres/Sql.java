@@ -3,6 +3,7 @@ package io.outboxcdc.pipeline.postgres;
 import io.outboxcdc.sql.TableName;
 import io.outboxcdc.sql.internal.task.Jdbc;
 import io.outboxcdc.sql.internal.task.Jdbc.RowMapper;
+import io.outboxcdc.sql.internal.task.SqlTransactions;
 import org.jspecify.annotations.Nullable;
 
 import java.io.IOException;
@@ -83,14 +84,6 @@ public final class Sql {
         return Jdbc.execute(connection, sql, values);
     }
 
-    /** Rolls back what was not committed, and returns to auto-commit mode. A lost connection is left alone. */
-    public static void endTransaction(Connection connection) throws SQLException {
-        if (!connection.isClosed() && !connection.getAutoCommit()) {
-            connection.rollback();
-            connection.setAutoCommit(true);
-        }
-    }
-
     /** The first column of each row, without NULLs. */
     public static List<String> texts(Connection connection, String sql, @Nullable Object... values)
             throws SQLException {
@@ -137,6 +130,11 @@ public final class Sql {
         List<T> rows = new ArrayList<>();
         forEach(connection, sql, row -> rows.add(mapper.map(row)), values);
         return rows;
+    }
+
+    /** Like {@link #forEach}, but streams the rows in auto-commit mode too. */
+    public static void stream(Connection connection, String sql, RowHandler handler) throws SQLException {
+        SqlTransactions.join(connection, () -> forEach(connection, sql, handler));
     }
 
     /** Inside a transaction the rows are streamed; in auto-commit mode the driver holds them all. */

@@ -2,6 +2,8 @@ package io.outboxcdc.relay.database;
 
 import io.outboxcdc.sql.TableName;
 import io.outboxcdc.sql.internal.task.Jdbc;
+import io.outboxcdc.sql.internal.task.SqlTransactions;
+import io.outboxcdc.sql.internal.task.SqlTransactions.Work;
 
 import java.sql.Connection;
 import java.sql.SQLException;
@@ -13,11 +15,6 @@ import java.util.regex.Pattern;
 public record Statements(Connection connection, TableName table) {
 
     private static final Pattern NAME = Pattern.compile("\\{outbox(?:_(\\w+))?}");
-
-    /** The body of a transaction. */
-    public interface Work<T> {
-        T run() throws SQLException;
-    }
 
     /** The first column of each row; empty for a statement without a result. */
     public List<String> run(String sql, Object... parameters) throws SQLException {
@@ -48,23 +45,15 @@ public record Statements(Connection connection, TableName table) {
     }
 
     /** Runs a transaction during which no other instance can acquire the shard. Fails if the lease is already lost. */
-    public <T> T fenced(Lease lease, Work<T> work) throws SQLException {
-        connection.setAutoCommit(false);
-        try {
+    public <T> T fenced(Lease lease, Work<T, SQLException> work) throws SQLException {
+        return SqlTransactions.call(connection, () -> {
             if (!exists(
                     "SELECT FROM {outbox_shard} WHERE shard = ? AND epoch = ? FOR UPDATE",
                     lease.shard(),
                     lease.epoch())) {
                 throw new SQLException("Shard " + lease.shard() + " was taken over by another instance");
             }
-            T result = work.run();
-            connection.commit();
-            return result;
-        } finally {
-            if (!connection.isClosed()) {
-                connection.rollback();
-                connection.setAutoCommit(true);
-            }
-        }
+            return work.run();
+        });
     }
 }

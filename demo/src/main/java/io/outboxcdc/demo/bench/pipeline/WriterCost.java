@@ -1,5 +1,7 @@
 package io.outboxcdc.demo.bench.pipeline;
 
+import io.outboxcdc.sql.internal.task.SqlTransactions;
+
 import java.sql.Connection;
 import java.sql.PreparedStatement;
 import java.sql.SQLException;
@@ -90,7 +92,9 @@ final class WriterCost {
                         BenchDatabase.insertInto(work == Work.BARE_TABLE ? "bare_table" : "outbox", 1))) {
             // While the table is nearly empty, the planner would choose a scan for the update and keep that plan.
             statement.execute("SET enable_seqscan = off; SET synchronous_commit = " + (business ? "on" : "off"));
-            connection.setAutoCommit(!business);
+            if (business) {
+                SqlTransactions.begin(connection);
+            }
             connected.countDown();
             if (!connected.await(1, TimeUnit.MINUTES)) {
                 throw new SQLException("another writer could not connect");

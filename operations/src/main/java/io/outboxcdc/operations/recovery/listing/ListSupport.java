@@ -8,6 +8,7 @@ import io.outboxcdc.pipeline.model.Pipeline;
 import io.outboxcdc.pipeline.postgres.Sql;
 import io.outboxcdc.pipeline.postgres.SqlErrors;
 import io.outboxcdc.sql.internal.task.GapRule;
+import io.outboxcdc.sql.internal.task.SqlTransactions;
 
 import java.sql.Connection;
 import java.sql.SQLException;
@@ -120,14 +121,14 @@ public record ListSupport(Connection connection, OutboxTables captured) {
     }
 
     private Optional<String> ofCreation(ListTables tables) throws SQLException {
-        connection.setAutoCommit(false);
-        try {
-            ListInstaller.install(connection, tables, captured);
-            return Optional.empty();
-        } catch (SQLException e) {
-            return Optional.of("table " + tables.lists().unquoted() + " cannot be created: " + SqlErrors.firstLine(e));
-        } finally {
-            Sql.endTransaction(connection);
-        }
+        return SqlTransactions.rolledBack(connection, () -> {
+            try {
+                ListInstaller.install(connection, tables, captured);
+                return Optional.empty();
+            } catch (SQLException e) {
+                return Optional.of(
+                        "table " + tables.lists().unquoted() + " cannot be created: " + SqlErrors.firstLine(e));
+            }
+        });
     }
 }

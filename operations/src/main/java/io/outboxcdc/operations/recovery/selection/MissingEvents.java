@@ -1,7 +1,7 @@
 package io.outboxcdc.operations.recovery.selection;
 
 import io.outboxcdc.operations.replay.ReplayQueue;
-import io.outboxcdc.pipeline.postgres.Sql;
+import io.outboxcdc.sql.internal.task.SqlTransactions;
 
 import java.sql.SQLException;
 import java.util.Map;
@@ -70,10 +70,10 @@ public final class MissingEvents {
     /** Selects among what the caller has left of {@link #readNewRows}. It commits the current transaction, and returns in a new one. */
     public Selected selectNew(ReplayQueue rows) throws SQLException, InterruptedException {
         rows.analyze();
-        scope.connection().setAutoCommit(true);
+        SqlTransactions.commitAndEnd(scope.connection());
         // An updated row looks new, but Kafka may have its event.
         search.orElseThrow().compareNewRows();
-        scope.connection().setAutoCommit(false);
+        SqlTransactions.begin(scope.connection());
         return select(rows);
     }
 
@@ -103,12 +103,8 @@ public final class MissingEvents {
         if (search.isEmpty() || deleted.of(search.get().affected().rows()) == 0) {
             return 0;
         }
-        scope.connection().setAutoCommit(false);
-        try {
-            return deleted.of(selectCompared().rows());
-        } finally {
-            Sql.endTransaction(scope.connection());
-        }
+        return SqlTransactions.rolledBack(
+                scope.connection(), () -> deleted.of(selectCompared().rows()));
     }
 
     private Selected selectAndAccount(ReplayQueue queue) throws SQLException {

@@ -145,13 +145,11 @@ final class PublishedIdReader {
 
     private IdFilter surveyedIds() throws SQLException {
         IdFilter ids = new IdFilter(1 << 24);
-        // The driver streams rows only inside a transaction.
-        connection.setAutoCommit(false);
-        Sql.forEach(
+        Sql.stream(
                 connection,
                 "SELECT id FROM " + RowSurvey.TABLE + " WHERE id IS NOT NULL",
                 row -> ids.add(row.getString(1)));
-        connection.setAutoCommit(true);
+
         return ids;
     }
 

@@ -4,6 +4,7 @@ import io.outboxcdc.pipeline.postgres.AdvisoryLock;
 import io.outboxcdc.pipeline.postgres.Sql;
 import io.outboxcdc.pipeline.postgres.catalog.CatalogReader;
 import io.outboxcdc.sql.TableName;
+import io.outboxcdc.sql.internal.task.SqlTransactions;
 
 import java.sql.Connection;
 import java.sql.SQLException;
@@ -94,18 +95,14 @@ public record ComparisonMark(Connection connection, String slot) {
 
     /** Other lines of the comment are kept. */
     private void replaceLine(TableName outbox, String prefix, String value) throws SQLException {
-        connection.setAutoCommit(false);
-        try {
+        SqlTransactions.run(connection, () -> {
             // Shards share the comment.
             LOCK.acquireForTransaction(connection);
             List<String> lines = new ArrayList<>(lines(outbox));
             lines.removeIf(line -> line.startsWith(prefix));
             lines.add(prefix + value);
             Sql.execute(connection, "COMMENT ON TYPE " + outbox.sql() + " IS " + Sql.literal(String.join("\n", lines)));
-            connection.commit();
-        } finally {
-            Sql.endTransaction(connection);
-        }
+        });
     }
 
     private List<String> lines(TableName outbox) throws SQLException {

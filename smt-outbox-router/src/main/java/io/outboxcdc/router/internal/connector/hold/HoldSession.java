@@ -4,6 +4,7 @@ import io.outboxcdc.router.internal.connector.continuity.Session;
 import io.outboxcdc.router.internal.connector.continuity.StreamSettings;
 import io.outboxcdc.sql.internal.task.Jdbc.RowMapper;
 import io.outboxcdc.sql.internal.task.RowSecurity;
+import io.outboxcdc.sql.internal.task.SqlTransactions;
 import org.apache.kafka.common.utils.Utils;
 import org.jspecify.annotations.Nullable;
 
@@ -151,7 +152,7 @@ final class HoldSession implements AutoCloseable {
             session.execute(CONFIGURE);
             RowSecurity.requireAllRows(
                     session.jdbc(), tables.outbox().schema(), tables.outbox().table(), RowSecurity.HOLD_TABLES);
-            session.jdbc().setAutoCommit(false);
+            SqlTransactions.begin(session.jdbc());
         }
         return session;
     }
