@@ -31,10 +31,10 @@ class UpstreamFieldsIT {
 
     @Test
     @Tag("ci")
-    void thePluginUsesAtMost46Fields() {
+    void thePluginUsesAtMost51Fields() {
         // QueueOwner reads one more, which exists only in a running task. MySqlGapsIT covers it.
         assertThat(ConnectField.values().length + DebeziumField.values().length + 1)
-                .isLessThanOrEqualTo(46);
+                .isLessThanOrEqualTo(51);
     }
 
     @Test

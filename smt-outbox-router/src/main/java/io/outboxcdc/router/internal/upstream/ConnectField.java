@@ -17,6 +17,13 @@ public enum ConnectField implements PrivateField {
     PRODUCER("connect.runtime.AbstractWorkerSourceTask", "producer"),
     PRODUCER_CONFIG("clients.producer.KafkaProducer", "producerConfig"),
 
+    // Connect creates the producer before the task, which can then adapt the batch size and the send buffer only here.
+    ACCUMULATOR("clients.producer.KafkaProducer", "accumulator"),
+    BATCH_SIZE("clients.producer.internals.RecordAccumulator", "batchSize"),
+    SENDER("clients.producer.KafkaProducer", "sender"),
+    NETWORK_CLIENT("clients.producer.internals.Sender", "client"),
+    SEND_BUFFER("clients.NetworkClient", "socketSendBuffer"),
+
     // With exactly-once, the offset store writes through its own reference to that producer.
     OFFSET_STORE("connect.runtime.AbstractWorkerSourceTask", "offsetStore"),
     CONNECTOR_STORE("connect.storage.ConnectorOffsetBackingStore", "connectorStore"),

@@ -20,7 +20,7 @@ import java.util.concurrent.atomic.AtomicLong;
  * records, counts pending writes for the stall detector, and explains Kafka's errors.
  *
  * <p>A record goes from {@link #send} to {@link GroupedSends}, which may collect
- * records to order them by partition. When they are <em>released</em>, {@link #dispatch} hands them to the real producer.
+ * records to order them by partition. When they are <em>released</em>, {@link #dispatch} hands them to the {@link BatchingSender}.
  *
  * <p>Connect sends and commits on the task's thread, and callbacks run on the producer's I/O thread. The watchdog's threads call
  * {@link #fail} and {@link #releaseIfIdle}, and any thread may call the getters.
@@ -47,6 +47,7 @@ final class GuardedProducer {
             "toString");
 
     private final Producer<byte[], byte[]> producer;
+    private final BatchingSender sender;
     private final FailStop failStop;
     private final PendingWrites pending = new PendingWrites();
     private final BatchLimit batchLimit;
@@ -62,12 +63,14 @@ final class GuardedProducer {
     /** {@code offsetsTopic} is present only with exactly-once, where this producer writes records and offsets in transactions. */
     GuardedProducer(
             Producer<byte[], byte[]> producer,
+            BatchingSender sender,
             FailStop failStop,
             BatchLimit batchLimit,
             PartitionGrouping grouping,
             Optional<String> offsetsTopic,
             Optional<LossDetector> losses) {
         this.producer = producer;
+        this.sender = sender;
         this.failStop = failStop;
         this.batchLimit = batchLimit;
         this.offsetsTopic = offsetsTopic;
@@ -164,6 +167,7 @@ final class GuardedProducer {
             grouped.release();
             producer.flush();
         }
+        sender.prepare(record.topic());
         Future<RecordMetadata> result = grouped.send(record, callback);
         acks.ifPresent(labels -> labels.expect(record));
         return result;
@@ -182,7 +186,7 @@ final class GuardedProducer {
         LossDetector detector = isOffset(record) ? null : losses.orElse(null);
         long sequence = sends.incrementAndGet();
         try {
-            return producer.send(record, (metadata, error) -> {
+            return sender.send(record, (metadata, error) -> {
                 write.finish();
                 if (detector != null && error == null) {
                     detector.acknowledged(sequence, metadata);
@@ -204,7 +208,7 @@ final class GuardedProducer {
         beforeCommit.run();
         PendingWrites.Counter write = pending.start(offsetsTopic.orElseThrow());
         try {
-            producer.flush();
+            sender.flush();
             failStop.throwIfStopped();
             // Do not commit if Kafka has lost earlier records, which this transaction would overtake.
             losses.ifPresent(LossDetector::throwIfLost);

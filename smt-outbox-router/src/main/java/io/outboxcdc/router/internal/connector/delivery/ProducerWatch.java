@@ -49,6 +49,7 @@ final class ProducerWatch {
         config = worker.producerConfig();
         earlyOffsets = worker.earlyOffsets();
         Producer<byte[], byte[]> original = worker.producer();
+        ProducerTuning.liftSendBuffer(original, config);
         admin = adminOf(config);
         catalog = new KafkaTopicCatalog(admin, !new LaterTransforms(settings).mayRename());
         // With fewer acks, an acknowledged record can be past the end that Kafka reports.
@@ -59,13 +60,23 @@ final class ProducerWatch {
         PartitionGrouping grouping = PartitionGrouping.of(config, settings, catalog, RUNNING::size);
         FailStop failStop =
                 worker.needsFailStop(settings) ? FailStop.atFailedWrite(original) : FailStop.onRequest(original);
-        producer = new GuardedProducer(original, failStop, batchLimit, grouping, offsetsTopic, losses);
+        producer = new GuardedProducer(
+                original, senderFor(original), failStop, batchLimit, grouping, offsetsTopic, losses);
         DaemonThreads threads = new DaemonThreads(name(config));
         // Without transactions, the watchdog also sends records, which can block until its second thread sees a stall.
         watchdog = Executors.newScheduledThreadPool(offsetsTopic.isPresent() ? 1 : 2, threads);
         promptFlush = offsetsTopic.isEmpty() && PromptFlush.isNeeded(config)
                 ? Optional.of(new PromptFlush(original::flush, threads))
                 : Optional.empty();
+    }
+
+    private BatchingSender senderFor(Producer<byte[], byte[]> original) {
+        long heapBytes = Runtime.getRuntime().maxMemory();
+        return new BatchingSender(
+                original,
+                new SendWindow(config.getLong(ProducerConfig.BUFFER_MEMORY_CONFIG), heapBytes, RUNNING::size),
+                new BatchGrowth(catalog, config.getInt(ProducerConfig.MAX_REQUEST_SIZE_CONFIG)),
+                ProducerTuning.ofBatchSize(original, config));
     }
 
     /** The producer's settings reach the same cluster as the same principal. */

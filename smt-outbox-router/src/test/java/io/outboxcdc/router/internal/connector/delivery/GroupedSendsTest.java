@@ -84,6 +84,7 @@ class GroupedSendsTest {
     private final List<ProducerRecord<byte[], byte[]>> written = new ArrayList<>();
     private final GuardedProducer guarded = new GuardedProducer(
             kafka,
+            Senders.plain(kafka),
             FailStop.onRequest(kafka),
             new BatchLimit(16_384, catalog),
             new PartitionGrouping(catalog, () -> maxBatches),

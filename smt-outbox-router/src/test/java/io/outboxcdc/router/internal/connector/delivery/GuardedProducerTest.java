@@ -30,6 +30,7 @@ class GuardedProducerTest {
             new MockProducer<>(false, null, new ByteArraySerializer(), new ByteArraySerializer());
     private final GuardedProducer guarded = new GuardedProducer(
             kafka,
+            Senders.plain(kafka),
             FailStop.atFailedWrite(kafka),
             new BatchLimit(16_384, TopicCatalog.UNKNOWN),
             PartitionGrouping.never(),
@@ -102,6 +103,7 @@ class GuardedProducerTest {
         };
         Producer<byte[], byte[]> transactional = new GuardedProducer(
                         kafka,
+                        Senders.plain(kafka),
                         FailStop.onRequest(kafka),
                         new BatchLimit(16_384, catalog),
                         PartitionGrouping.never(),
@@ -121,6 +123,7 @@ class GuardedProducerTest {
     void aMethodThatTheGuardDoesNotKnowCannotOvertakeARecord() {
         Producer<byte[], byte[]> transactional = new GuardedProducer(
                         kafka,
+                        Senders.plain(kafka),
                         FailStop.onRequest(kafka),
                         new BatchLimit(16_384, TopicCatalog.UNKNOWN),
                         PartitionGrouping.never(),

@@ -50,6 +50,7 @@ class TransactionAcksTest extends MockProducer<byte[], byte[]> implements Logs {
     private final LossDetector detector = new LossDetector(this);
     private final GuardedProducer guarded = new GuardedProducer(
             this,
+            Senders.plain(this),
             FailStop.onRequest(this),
             new BatchLimit(16_384, TopicCatalog.UNKNOWN),
             PartitionGrouping.never(),

@@ -1,0 +1,92 @@
+package io.outboxcdc.router.internal.connector.delivery;
+
+import org.apache.kafka.clients.producer.Callback;
+import org.apache.kafka.clients.producer.Producer;
+import org.apache.kafka.clients.producer.ProducerRecord;
+import org.apache.kafka.clients.producer.RecordMetadata;
+import org.apache.kafka.common.header.Header;
+import org.jspecify.annotations.Nullable;
+
+import java.util.Optional;
+import java.util.concurrent.Future;
+
+/**
+ * Hands records to the real producer, within the {@link SendWindow} and in batches that {@link BatchGrowth} sizes. Calls of
+ * {@link #send} never overlap.
+ */
+final class BatchingSender {
+
+    /** A record's framing in its batch, approximately. */
+    private static final int RECORD_OVERHEAD = 16;
+
+    private static final int HEADER_OVERHEAD = 4;
+
+    private final Producer<byte[], byte[]> producer;
+    private final SendWindow window;
+    private final BatchGrowth growth;
+    private final @Nullable ProducerTuning tuning;
+
+    /** {@code tuning} is empty if batches must not grow. */
+    BatchingSender(
+            Producer<byte[], byte[]> producer, SendWindow window, BatchGrowth growth, Optional<ProducerTuning> tuning) {
+        this.producer = producer;
+        this.window = window;
+        this.growth = growth;
+        this.tuning = tuning.orElse(null);
+    }
+
+    /** The task's thread calls it for each record, because only that thread may read a topic's limits. */
+    void prepare(String topic) {
+        if (tuning != null) {
+            growth.update(topic);
+        }
+    }
+
+    Future<RecordMetadata> send(ProducerRecord<byte[], byte[]> record, Callback callback) {
+        int bytes = sizeOf(record);
+        int weight = window.enter(bytes);
+        BatchGrowth.Backlog backlog = growth.backlogOf(record);
+        int batchBytes = backlog.add(bytes);
+        try {
+            if (tuning != null) {
+                tuning.raiseBatchSize(batchBytes, bytes);
+            }
+            return producer.send(record, (metadata, error) -> {
+                try {
+                    callback.onCompletion(metadata, error);
+                } finally {
+                    // This comes last, so that a failure has stopped the producer before a waiting send continues.
+                    backlog.remove(bytes);
+                    window.leave(weight);
+                }
+            });
+        } catch (RuntimeException | Error e) {
+            backlog.remove(bytes);
+            window.leave(weight);
+            throw e;
+        } finally {
+            if (tuning != null) {
+                tuning.resetBatchSize();
+            }
+        }
+    }
+
+    /** Returns when Kafka has answered every record. An older producer's own flush does not wait for the parts of a split batch. */
+    void flush() {
+        do {
+            producer.flush();
+        } while (!window.isEmpty());
+    }
+
+    private static int sizeOf(ProducerRecord<byte[], byte[]> record) {
+        int size = RECORD_OVERHEAD + length(record.key()) + length(record.value());
+        for (Header header : record.headers()) {
+            size += HEADER_OVERHEAD + header.key().length() + length(header.value());
+        }
+        return size;
+    }
+
+    private static int length(byte @Nullable [] bytes) {
+        return bytes == null ? 0 : bytes.length;
+    }
+}
