@@ -37,6 +37,7 @@ final class ScriptSource {
             "migrations/outbox_to_partitions_1_prepare.sql",
             "migrations/outbox_to_partitions_2_swap.sql",
             "migrations/own_roles.sql",
+            "migrations/replay.sql",
             "migrations/reshard_1_switch.sql",
             "migrations/reshard_2_retire.sql",
             "migrations/uninstall.sql");

@@ -1,7 +1,7 @@
 package io.outboxcdc.it.faults;
 
-import io.outboxcdc.it.fixture.DocumentedSql;
 import io.outboxcdc.it.fixture.TestHome;
+import io.outboxcdc.it.sql.fixture.Recovery;
 import io.outboxcdc.pipeline.postgres.Sql;
 import io.outboxcdc.sql.SqlScripts;
 import io.outboxcdc.stack.OutboxPipeline;
@@ -164,9 +164,9 @@ class SlotFaultsIT extends PipelineTrials {
     }
 
     private void sendAgain(String since) throws Exception {
-        String again = DocumentedSql.of("how-to/recover-and-fail-over.md#recover-a-slot", "Without outboxctl")
-                .get(0);
-        stack.execute(again.replace("2026-01-31 12:00+00", since));
+        try (Connection connection = stack.stack().postgres().connect()) {
+            Recovery.replayScript(since).applyTo(connection);
+        }
     }
 
     private void apply(String script) throws Exception {

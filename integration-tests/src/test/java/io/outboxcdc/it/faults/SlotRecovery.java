@@ -1,6 +1,5 @@
 package io.outboxcdc.it.faults;
 
-import io.outboxcdc.it.fixture.DocumentedBlocks;
 import io.outboxcdc.it.fixture.Shell;
 import io.outboxcdc.stack.ConnectRest;
 import io.outboxcdc.stack.OutboxPipeline;
@@ -12,10 +11,9 @@ import java.util.regex.Pattern;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-/** The one command of docs/how-to/recover-and-fail-over.md#recover-a-slot, with what has to be done before and after it. */
+/** Runs {@code slot recreate}, with what has to be done before and after it. */
 final class SlotRecovery {
 
-    private static final String PAGE = "docs/how-to/recover-and-fail-over.md#recover-a-slot";
     private static final Pattern SERVER = Pattern.compile("--server (\\d+)");
 
     private SlotRecovery() {}
@@ -32,15 +30,13 @@ final class SlotRecovery {
         stack.awaitNoReader();
         connect.deleteOffsets(OutboxPipeline.CONNECTOR);
 
-        String command = DocumentedBlocks.in(PAGE, "Step by step", "sh")
-                .get(0)
-                .strip()
-                .replace("2026-01-31T12:00:00Z", since)
-                .replaceFirst(
-                        "'jdbc:[^']*'",
-                        Matcher.quoteReplacement("'" + stack.stack().postgres().jdbcUrl() + "'"))
-                .replace("http://connect:8083", stack.stack().connectUrl().toString())
-                .replace("kafka:9092", stack.stack().bootstrapServers());
+        String command =
+                "PGPASSWORD=... ./outboxctl slot recreate outbox --replay-since %s --jdbc-url '%s' --connect-url %s --bootstrap-servers %s"
+                        .formatted(
+                                since,
+                                stack.stack().postgres().jdbcUrl(),
+                                stack.stack().connectUrl(),
+                                stack.stack().bootstrapServers());
         Matcher server = SERVER.matcher(Shell.run(command, Map.of()));
         assertThat(server.find()).isTrue();
         Shell.run(command + " --accept-loss --confirm outbox " + server.group(), Map.of());

@@ -59,7 +59,8 @@ class EventPagesIT extends OperatedPipeline {
         run(0, "deadletters discard --yes " + invalid);
         topics.await("outbox.event.customer", held, SOON);
         outbox.execute("SET ROLE outbox_owner; "
-                + DocumentedBlocks.of("docs/how-to/maintain.md#tables", "sql").get(0));
+                + DocumentedBlocks.of("docs/how-to/maintain.md#erase-an-aggregates-payloads", "sql")
+                        .get(0));
 
         await().atMost(SOON)
                 .untilAsserted(

@@ -94,9 +94,7 @@ class CopyAndRestoreIT {
                 run(address, name, "stop --delete-offset --yes").expect(0);
                 Shell.run(
                         DocumentedBlocks.in(
-                                        "docs/how-to/recover-and-fail-over.md#recover-a-slot",
-                                        "Refresh staging from production",
-                                        "sh")
+                                        "docs/how-to/recover-and-fail-over.md", "Refresh staging from production", "sh")
                                 .get(0),
                         Map.of("JDBC_URL", address.jdbcUrl()));
                 run(address, name, "schema apply --only outbox").expect(0);

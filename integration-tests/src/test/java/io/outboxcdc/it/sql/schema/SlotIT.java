@@ -1,10 +1,13 @@
 package io.outboxcdc.it.sql.schema;
 
-import io.outboxcdc.it.fixture.DocumentedSql;
+import io.outboxcdc.it.fixture.DocumentedBlocks;
+import io.outboxcdc.it.fixture.RequiresProgram;
+import io.outboxcdc.it.fixture.Shell;
 import io.outboxcdc.it.sql.fixture.EachPostgresVersion;
 import io.outboxcdc.it.sql.fixture.Events;
 import io.outboxcdc.it.sql.fixture.Recovery;
 import io.outboxcdc.it.sql.fixture.ScriptFolder;
+import io.outboxcdc.it.sql.fixture.ShardedDatabase;
 import io.outboxcdc.it.sql.fixture.TestDatabase;
 import io.outboxcdc.pipeline.postgres.Sql;
 import io.outboxcdc.sql.SqlScripts;
@@ -66,24 +69,47 @@ class SlotIT extends EachPostgresVersion {
         assertThat(database.query(SLOTS)).isEmpty();
     }
 
-    /** The steps of docs/how-to/recover-and-fail-over.md#recover-a-slot. */
     @Test
-    void eventsOfALostSlotAreReplayedAsDocumented(@TempDir Path slot, @TempDir Path grants) throws Exception {
+    @RequiresProgram("psql")
+    void eventsOfALostSlotAreReplayedAsDocumented() throws Exception {
         database.apply();
         database.run("CREATE ROLE shop LOGIN", "GRANT outbox_writer TO shop");
         database.runAs("shop", Events.INSERT, Events.INSERT);
+        database.run("ALTER TABLE outbox ADD tenant text", "UPDATE outbox SET tenant = 'acme'");
         database.run("SELECT pg_drop_replication_slot('outbox')");
 
         database.run(
                 "REVOKE INSERT ON outbox FROM outbox_writer", "DELETE FROM outbox_slot WHERE slot_name = 'outbox'");
-        database.apply(ScriptFolder.only(slot, "40_slot.sql").with("outbox.existing_rows", "delivered"));
         assertThatThrownBy(() -> database.runAs("shop", Events.INSERT)).hasMessageContaining("permission denied");
-        database.run(DocumentedSql.of("how-to/recover-and-fail-over.md#recover-a-slot", "Without outboxctl")
-                .get(0));
-        database.apply(ScriptFolder.only(grants, "50_grants.sql"));
+        Shell.run(
+                DocumentedBlocks.of("docs/how-to/recover-and-fail-over.md#without-outboxctl", "sh")
+                        .get(0),
+                Map.of("JDBC_URL", "postgresql://postgres@127.0.0.1:" + database.port() + "/" + database.name()));
         database.runAs("shop", Events.INSERT);
 
         assertThat(database.insertsInSlot()).isEqualTo(3);
+        assertThat(database.one("SELECT count(*) FROM outbox WHERE tenant = 'acme'"))
+                .isEqualTo("2");
+        assertThat(database.query("SELECT slot_name FROM outbox_slot WHERE NOT owes_events"))
+                .containsExactly("outbox");
+    }
+
+    @Test
+    void theDocumentedReplayOfOneShardLeavesTheOthersAlone() throws Exception {
+        assumeThat(version.isAtLeast(15)).as("row filters").isTrue();
+        ShardedDatabase sharded = new ShardedDatabase(database);
+        database.install(ShardedDatabase.scripts(2));
+        sharded.write();
+        List<String> first = sharded.consume("outbox_1_of_2");
+        sharded.consume("outbox_2_of_2");
+        SqlScripts replay = Recovery.replayScript("2020-01-01");
+
+        assertThatThrownBy(() -> database.apply(replay.with("outbox.replay_shard", "orders")))
+                .hasMessageContaining("outbox.replay_shard");
+        database.apply(replay.with("outbox.replay_shard", "outbox_1_of_2"));
+
+        assertThat(sharded.consume("outbox_1_of_2")).isNotEmpty().isEqualTo(first);
+        assertThat(sharded.consume("outbox_2_of_2")).isEmpty();
     }
 
     @Test
