@@ -22,8 +22,10 @@ record DeployReport(CommandOutput output, ConnectArgument connect, boolean lists
             output.text()
                     .println("connector " + request.name() + " at " + connect.url() + " "
                             + plan.existing()
-                                    .map(found -> "is " + found.state()
-                                            + (found.failedTasks().isEmpty() ? "" : ", and its task has FAILED"))
+                                    .map(found -> "is " + found.reported().connector()
+                                            + (found.reported().failedTasks().isEmpty()
+                                                    ? ""
+                                                    : ", and its task has FAILED"))
                                     .orElse("is new"));
         }
     }

@@ -38,10 +38,10 @@ public final class ClassArchiveRecorder {
         archives.clear();
         StackOptions options = StackOptions.of(runtime.home());
         try (LocalStack stack = LocalStack.start(options, true, StartupProgress.SILENT)) {
-            stack.connect().plugins();
+            stack.connect().get("/connector-plugins?connectorsOnly=false");
             // An archive holds only the classes that were loaded, and a task loads thousands.
             OutboxPipeline.on(stack, options, StartupProgress.SILENT).deployConnector();
-            Poll.until(() -> stack.connect().offsets(OutboxPipeline.CONNECTOR).isPresent(), Duration.ofSeconds(10));
+            Poll.until(() -> !stack.connect().offsets(OutboxPipeline.CONNECTOR).isEmpty(), Duration.ofSeconds(10));
             stack.connectProcess().stop();
             stack.kafkaProcess().stop();
         }

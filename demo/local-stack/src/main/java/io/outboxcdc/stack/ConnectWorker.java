@@ -1,5 +1,7 @@
 package io.outboxcdc.stack;
 
+import io.outboxcdc.pipeline.connect.ConnectClient;
+
 import java.net.URI;
 import java.nio.file.Path;
 import java.util.List;
@@ -44,7 +46,7 @@ record ConnectWorker(int number, StackContext stack) {
                 "OUTBOX_DB_USER", database.user(),
                 "OUTBOX_DB_PASSWORD", database.password());
         String name = number == 1 ? NAME : NAME + " " + number;
-        ConnectRest rest = new ConnectRest(url);
+        ConnectClient rest = new ConnectClient(url);
         return new StackWorker(url, rest, stack.jvm(name, folder, command, environment, rest::isReady));
     }
 

@@ -1,5 +1,7 @@
 package io.outboxcdc.stack;
 
+import io.outboxcdc.pipeline.connect.ConnectClient;
+
 import java.net.URI;
 import java.nio.file.Path;
 import java.util.List;
@@ -166,7 +168,7 @@ public final class LocalStack implements AutoCloseable {
     }
 
     /** A client of the first worker's REST API. */
-    public ConnectRest connect() {
+    public ConnectClient connect() {
         return firstWorker().rest();
     }
 

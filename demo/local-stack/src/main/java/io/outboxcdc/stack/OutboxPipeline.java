@@ -1,14 +1,17 @@
 package io.outboxcdc.stack;
 
-import com.fasterxml.jackson.databind.ObjectMapper;
 import io.outboxcdc.pipeline.check.Checks;
 import io.outboxcdc.pipeline.check.Facts;
 import io.outboxcdc.pipeline.check.finding.Finding;
+import io.outboxcdc.pipeline.connect.ReportedState;
+import io.outboxcdc.pipeline.connect.TaskWait;
 import io.outboxcdc.pipeline.connect.file.ShippedConnector;
 import io.outboxcdc.pipeline.model.Pipeline;
+import io.outboxcdc.pipeline.operation.OperationException;
 import io.outboxcdc.pipeline.postgres.Sql;
 import io.outboxcdc.pipeline.postgres.catalog.Catalog;
 import io.outboxcdc.pipeline.postgres.catalog.CatalogReader;
+import io.outboxcdc.pipeline.postgres.catalog.ReplicationSlot;
 import io.outboxcdc.sql.SqlScriptException;
 import io.outboxcdc.sql.SqlScripts;
 import io.outboxcdc.sql.TableName;
@@ -98,7 +101,7 @@ public final class OutboxPipeline implements AutoCloseable {
     /**
      * Deploys the shipped configuration, and waits until the connector's task reads the slot.
      *
-     * @throws StackException if the task fails or times out; the message names the root cause
+     * @throws OperationException if the task fails or times out; the message names the root cause
      */
     public void deployConnector() {
         deployConnector(configuration(options.home()));
@@ -106,12 +109,21 @@ public final class OutboxPipeline implements AutoCloseable {
 
     /** As {@link #deployConnector()}, with other settings. */
     public void deployConnector(Map<String, String> settings) {
-        String json = new ObjectMapper().valueToTree(settings).toString();
         Instant begin = Instant.now();
         progress.starting("connector");
-        new ConnectorStart(stack.connect(), CONNECTOR, DeliverySign.inSlot(stack.postgres(), SLOT))
-                .by(() -> stack.connect().put(CONNECTOR, json), DEPLOYMENT);
+        startTask(stack, () -> stack.connect().put(CONNECTOR, settings), DEPLOYMENT);
         progress.ready("connector", Duration.between(begin, Instant.now()));
+    }
+
+    /** Runs a request that starts the connector's task, and waits until a new WAL sender streams the slot. */
+    public static void startTask(LocalStack stack, Runnable request, Duration atMost) {
+        TaskWait wait = new TaskWait(stack.connect(), CONNECTOR, atMost, ReportedState::throwIfFailed);
+        if (!wait.untilChanged(
+                TaskWait.ofSlot(stack.postgres().address(), SLOT, ReplicationSlot::activePid), request)) {
+            throw new StackException(
+                    "Connector %s is RUNNING but has delivered nothing for %d s. Check the worker's log."
+                            .formatted(CONNECTOR, atMost.toSeconds()));
+        }
     }
 
     /** The stack that this pipeline runs on. */

@@ -116,7 +116,11 @@ public record PostgresAddress(
      * @throws StackException at once when the server refuses the login
      */
     public boolean awaitReady(Duration atMost) {
-        return new DatabaseAddress(PostgresUrl.parse(jdbcUrl(), Map.of())).awaitReady(atMost, StackException::new);
+        return address().awaitReady(atMost, StackException::new);
+    }
+
+    DatabaseAddress address() {
+        return new DatabaseAddress(PostgresUrl.parse(jdbcUrl(), Map.of()));
     }
 
     @Override

@@ -41,7 +41,7 @@ class CommitRaceIT {
             for (int number = 0; number < transactions; number++) {
                 deliver(probe, number);
             }
-            stack.connect().restart(OutboxPipeline.CONNECTOR);
+            stack.connect().restart(OutboxPipeline.CONNECTOR, false);
             deliver(probe, transactions);
 
             assertThat(probe.consume("outbox.event.known", transactions + 1))

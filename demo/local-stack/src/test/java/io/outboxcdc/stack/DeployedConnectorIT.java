@@ -1,11 +1,17 @@
 package io.outboxcdc.stack;
 
+import io.outboxcdc.pipeline.connect.ConfigCheck;
+import io.outboxcdc.pipeline.connect.ConnectRestException;
+import io.outboxcdc.pipeline.connect.ReportedState;
+import io.outboxcdc.pipeline.connect.TaskWait;
+import io.outboxcdc.pipeline.operation.OperationException;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 import java.time.Duration;
+import java.util.Map;
 
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
@@ -58,7 +64,7 @@ class DeployedConnectorIT {
     @Test
     void aConnectorRunsAndComesBackAfterTheWorkerWasKilledSoonAfterTheJoin() throws Exception {
         stack.connect().put("rows", CONFIG.formatted("rows", "public.rows"));
-        stack.connect().awaitRunning("rows", BOUND);
+        awaitRunning("rows");
         probe.execute("INSERT INTO rows VALUES ('first')");
         assertThat(probe.consume("rows.public.rows", 1))
                 .singleElement()
@@ -79,10 +85,16 @@ class DeployedConnectorIT {
         assertThat(afterTheKill.minus(calm))
                 .as("the group does not wait for the killed worker for a minute, as by default")
                 .isLessThan(Duration.ofSeconds(40));
-        assertThat(stack.connect().awaitRunning("rows", BOUND).isRunning()).isTrue();
+        awaitRunning("rows");
+        assertThat(stack.connect().status("rows"))
+                .hasValueSatisfying(state -> assertThat(state.isRunning()).isTrue());
         assertThat(stack.connect().delete("rows")).isTrue();
         assertThat(stack.connect().delete("rows")).isFalse();
         await().atMost(BOUND).until(() -> stack.connect().status("rows").isEmpty());
+    }
+
+    private static void awaitRunning(String name) {
+        new TaskWait(stack.connect(), name, BOUND, ReportedState::throwIfFailed).untilRunning();
     }
 
     private static Duration startWorker() {
@@ -96,8 +108,8 @@ class DeployedConnectorIT {
         String noSuchPublication = CONFIG.formatted("other", "public.rows").replace("\"rows\",\n", "\"nowhere\",\n");
         stack.connect().put("broken", noSuchPublication);
 
-        assertThatThrownBy(() -> stack.connect().awaitRunning("broken", BOUND))
-                .isInstanceOf(StackException.class)
+        assertThatThrownBy(() -> awaitRunning("broken"))
+                .isInstanceOf(OperationException.class)
                 .message()
                 .satisfies(message -> assertThat(message.lines().findFirst())
                         .hasValueSatisfying(line -> assertThat(line)
@@ -108,21 +120,24 @@ class DeployedConnectorIT {
 
     @Test
     void aConfigurationIsCheckedWithoutBeingPut() {
-        ConfigCheck check = stack.connect()
+        ConfigCheck check = ConfigCheck.of(stack.connect()
                 .validate(
                         "checked",
-                        "{\"connector.class\": "
-                                + "\"io.debezium.connector.postgresql.PostgresConnector\", \"topic.prefix\": \"a b\"}");
+                        Map.of(
+                                "connector.class",
+                                "io.debezium.connector.postgresql.PostgresConnector",
+                                "topic.prefix",
+                                "a b")));
 
         assertThat(check.problems()).containsKeys("topic.prefix", "database.hostname");
         assertThat(check.knownKeys()).contains("slot.name", "publication.name");
-        assertThat(stack.connect().connectors()).doesNotContain("checked");
+        assertThat(stack.connect().names()).doesNotContain("checked");
     }
 
     @Test
     void aRefusedConfigurationIsExplained() {
         assertThatThrownBy(() -> stack.connect().put("nothing", "{\"connector.class\": \"no.such.Connector\"}"))
-                .isInstanceOf(StackException.class)
+                .isInstanceOf(ConnectRestException.class)
                 .hasMessageContaining("refused PUT /connectors/nothing/config")
                 .hasMessageContaining("no.such.Connector");
     }

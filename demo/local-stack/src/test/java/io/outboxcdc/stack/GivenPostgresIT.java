@@ -1,5 +1,6 @@
 package io.outboxcdc.stack;
 
+import io.outboxcdc.pipeline.Poll;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
@@ -26,7 +27,8 @@ class GivenPostgresIT {
                 assertThat(stack.postgres()).isEqualTo(given.address());
                 assertThat(stack.cdcPassword()).isEqualTo(given.address().password());
                 assertThat(stack.postgresProcess()).isEmpty();
-                assertThat(stack.connect().awaitReady(Duration.ofMinutes(3))).isTrue();
+                assertThat(Poll.until(stack.connect()::isReady, Duration.ofMinutes(3)))
+                        .isTrue();
             }
 
             assertThat(folder.resolve("kafka.log")).content().contains("shut down completed");

@@ -54,8 +54,9 @@ class LocalStackIT {
 
         assertThat(probe.query("SHOW wal_level")).isEqualTo("logical");
         assertThat(probe.consume("answers", 1)).containsExactly("hello");
-        assertThat(stack.connect().plugins())
-                .extracting(ConnectorPlugin::className)
+        assertThat(stack.connect()
+                        .get("/connector-plugins?connectorsOnly=false")
+                        .findValuesAsText("class"))
                 .contains("io.debezium.connector.postgresql.PostgresConnector");
     }
 

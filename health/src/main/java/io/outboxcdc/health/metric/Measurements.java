@@ -264,13 +264,12 @@ public final class Measurements {
                             .orElse(false));
             add(
                     Metric.CONNECTOR_FAILED_TASKS,
-                    connector.map(found -> found.failedTasks().size()));
-            List<ConnectorFacts.Task> tasks =
-                    connector.map(ConnectorFacts::tasks).orElse(List.of());
+                    connector.map(found -> found.reported().failedTasks().size()));
             add(
                     Metric.CONNECTOR_RUNNING_TASKS,
-                    tasks.stream()
-                            .filter(task -> RunState.of(task.state()) == RunState.RUNNING)
+                    connector.stream()
+                            .flatMap(found -> found.reported().tasks().stream())
+                            .filter(task -> task.state() == RunState.RUNNING)
                             .count());
             String key = status.name() + "/" + name;
             add(Metric.CONNECTOR_RESTARTS, counts.restarts().getOrDefault(key, 0L));

@@ -6,6 +6,7 @@ import io.outboxcdc.health.sample.HealthSample.ClusterStatus;
 import io.outboxcdc.health.state.KafkaFacts;
 import io.outboxcdc.pipeline.Reading;
 import io.outboxcdc.pipeline.check.Facts;
+import io.outboxcdc.pipeline.connect.ReportedState;
 import io.outboxcdc.pipeline.connect.reader.ConnectReader;
 import io.outboxcdc.pipeline.connect.reader.ConnectTarget;
 import io.outboxcdc.pipeline.connect.reader.ConnectorFacts;
@@ -132,7 +133,7 @@ final class ClusterSource implements AutoCloseable {
             if (config != null) {
                 watched.put(
                         name,
-                        new ConnectorFacts(name, "", "UNKNOWN", List.of(), config, Reading.unknown("not queried yet")));
+                        new ConnectorFacts(name, "", ReportedState.ABSENT, config, Reading.unknown("not queried yet")));
             }
         }
     }

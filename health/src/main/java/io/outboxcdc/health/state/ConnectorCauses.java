@@ -8,7 +8,6 @@ import io.outboxcdc.pipeline.model.ExpectedSlot;
 import io.outboxcdc.pipeline.model.ExpectedSlot.ConnectorRef;
 
 import java.util.Optional;
-import java.util.stream.Collectors;
 
 /** Explains a slot's state by its connector. */
 final class ConnectorCauses {
@@ -63,7 +62,7 @@ final class ConnectorCauses {
                 .or(() -> sample.publication()
                         .filter(facts -> facts.catalog().server().connectionsTaken())
                         .map(facts -> "PostgreSQL has no free connection for it (max_connections)"))
-                .filter(reason -> found.get().saysRunning())
+                .filter(reason -> found.get().reported().isRunning())
                 .map(reason -> "connector " + name + " is RUNNING, but " + reason)
                 .orElseGet(() -> why(name, found.get())));
     }
@@ -79,7 +78,7 @@ final class ConnectorCauses {
             return "Check the Kafka brokers first, then get the connector running; until then the server keeps all WAL for it.";
         }
         if (sample.reported().awaitsWorker()) {
-            return ConnectorFacts.AWAIT_WORKER;
+            return ReportedState.AWAIT_WORKER;
         }
         boolean deleted = sample.connector()
                 .flatMap(Reading::value)
@@ -98,50 +97,26 @@ final class ConnectorCauses {
         if (connector.isEmpty() || !finding.state().flows() || state.isRunning() || state.isHalted()) {
             return finding;
         }
-        String cause = state.taskRuns()
-                ? "connector " + name(sample) + " is " + state.connector() + ", although its task runs"
-                : why(name(sample), connector.get());
         String next = state.taskRuns()
                 ? ConnectorFacts.restartAloneAdvice(connector.get().name())
                 : "Check whether another client reads the slot. " + howToStart(sample);
         return new StateFinding(
                 finding.state(),
-                finding.cause() + "; but " + cause,
+                finding.cause() + "; but " + state.whyNotRunning(name(sample)),
                 finding.remedy().after(next));
     }
 
     private static String why(String name, ConnectorFacts connector) {
-        if (connector.reported().isHalted()) {
-            return "connector " + name + " is " + connector.state();
+        if (!connector.reported().isRunning()) {
+            return connector.reported().whyNotRunning(name);
         }
-        if (!connector.failedTasks().isEmpty()) {
-            return connector.failedTasks().stream()
-                    .map(task -> "task " + task.id() + " of connector " + name + " has FAILED"
-                            + task.failure()
-                                    .map(failure -> ": " + failure.cause())
-                                    .orElse(""))
-                    .collect(Collectors.joining("; "));
-        }
-        if (connector.reported().hasFailed()) {
-            return "connector " + name + " has FAILED";
-        }
-        if (connector.saysRunning()) {
-            return "connector " + name + " reports RUNNING, but its task has no connection: "
-                    + connector
-                            .offset()
-                            .reason()
-                            .map(why -> "it cannot read its offset from Kafka (" + why + ")")
-                            .orElse("the task cannot start, or its worker has left and Connect waits up to"
-                                    + " scheduled.rebalance.max.delay.ms for it");
-        }
-        return "connector " + name + " is " + connector.state() + " and has "
-                + (connector.tasks().isEmpty()
-                        ? "no task"
-                        : "no running task ("
-                                + connector.tasks().stream()
-                                        .map(task -> "task " + task.id() + " " + task.state())
-                                        .collect(Collectors.joining(", "))
-                                + ")");
+        return "connector " + name + " reports RUNNING, but its task has no connection: "
+                + connector
+                        .offset()
+                        .reason()
+                        .map(why -> "it cannot read its offset from Kafka (" + why + ")")
+                        .orElse("the task cannot start, or its worker has left and Connect waits up to"
+                                + " scheduled.rebalance.max.delay.ms for it");
     }
 
     static String whyNothingIsConfirmed(Observation sample) {

@@ -184,7 +184,7 @@ public record Mismatch(Optional<Gap> gap, Optional<Ahead> ahead, boolean readerM
         boolean noTaskRuns =
                 !sample.reported().isRunning() && !sample.reported().hasFailed();
         boolean unread = sample.server().value().isPresent() ? !read.orElse(true) : stillMissing;
-        return noTaskRuns || (connector.get().saysRunning() && unread);
+        return noTaskRuns || (connector.get().reported().isRunning() && unread);
     }
 
     /** The gap to alert on. One that a running recovery is about to close is held back, and reappears if the recovery dies. */

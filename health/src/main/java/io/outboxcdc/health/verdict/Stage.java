@@ -133,7 +133,9 @@ public record Stage(
                     .orElse(new Stage(
                             "Connector",
                             FAILING,
-                            state.connector() == RunState.RUNNING ? "no running task" : connector.state()));
+                            state.connector() == RunState.RUNNING
+                                    ? "no running task"
+                                    : state.connector().name()));
         }
         if (!stalled && lacksRouter(sample, connector.pipeline())) {
             return new Stage(

@@ -2,6 +2,8 @@ package io.outboxcdc.health.state;
 
 import io.outboxcdc.pipeline.Reading;
 import io.outboxcdc.pipeline.check.Facts;
+import io.outboxcdc.pipeline.connect.ReportedState;
+import io.outboxcdc.pipeline.connect.RunState;
 import io.outboxcdc.pipeline.connect.file.ConnectorFile;
 import io.outboxcdc.pipeline.connect.reader.ConnectorFacts;
 import io.outboxcdc.sql.internal.task.OutboxName;
@@ -145,8 +147,12 @@ class PreflightTest {
     }
 
     private static List<String> findings(SampleBuilder server, String version, Map<String, String> config) {
-        ConnectorFacts connector =
-                new ConnectorFacts("outbox", version, "RUNNING", List.of(), config, Reading.known(Optional.empty()));
+        ConnectorFacts connector = new ConnectorFacts(
+                "outbox",
+                version,
+                new ReportedState("outbox", RunState.RUNNING, "", List.of()),
+                config,
+                Reading.known(Optional.empty()));
         return Preflight.of(
                         server.config(config).server(),
                         Map.of(

@@ -8,6 +8,8 @@ import io.outboxcdc.health.state.SlotFacts.Walsender;
 import io.outboxcdc.health.state.SlotMemory.PublicationId;
 import io.outboxcdc.pipeline.Reading;
 import io.outboxcdc.pipeline.binding.Misdirection;
+import io.outboxcdc.pipeline.connect.ReportedState;
+import io.outboxcdc.pipeline.connect.RunState;
 import io.outboxcdc.pipeline.connect.TaskFailure;
 import io.outboxcdc.pipeline.connect.offset.Cadence;
 import io.outboxcdc.pipeline.connect.offset.RecoveryProgress;
@@ -739,8 +741,13 @@ public final class SampleBuilder {
         return Reading.known(Optional.of(new ConnectorFacts(
                 "outbox",
                 "3.7.0.Final",
-                connectorState,
-                taskState.isEmpty() ? List.of() : List.of(new ConnectorFacts.Task(0, taskState, failure)),
+                new ReportedState(
+                        "outbox",
+                        RunState.of(connectorState),
+                        "",
+                        taskState.isEmpty()
+                                ? List.of()
+                                : List.of(new ReportedState.Task(0, RunState.of(taskState), "", "", failure))),
                 settings,
                 offsetUnreadable ? Reading.unknown("request timed out") : Reading.known(offset))));
     }

@@ -1,5 +1,6 @@
 package io.outboxcdc.it.benchmarks;
 
+import io.outboxcdc.it.fixture.ConnectCalls;
 import io.outboxcdc.it.fixture.MonitorProcess;
 import io.outboxcdc.it.fixture.OutboxTable;
 import io.outboxcdc.it.fixture.TestHome;
@@ -144,7 +145,7 @@ class OffsetsAgeBenchmarkIT {
 
     private static long restartMillis(LocalStack stack) {
         long begin = System.nanoTime();
-        TestStacks.connectorStart(stack).by(() -> stack.connect().restart(OutboxPipeline.CONNECTOR), AT_MOST);
+        ConnectCalls.startTask(stack, () -> stack.connect().restart(OutboxPipeline.CONNECTOR, false), AT_MOST);
         return Duration.ofNanos(System.nanoTime() - begin).toMillis();
     }
 

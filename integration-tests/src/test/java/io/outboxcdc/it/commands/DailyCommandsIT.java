@@ -3,6 +3,7 @@ package io.outboxcdc.it.commands;
 import com.fasterxml.jackson.databind.JsonNode;
 import io.outboxcdc.it.fixture.BillingPipeline;
 import io.outboxcdc.it.fixture.CommandResult;
+import io.outboxcdc.it.fixture.ConnectCalls;
 import io.outboxcdc.it.fixture.ConnectorVariant;
 import io.outboxcdc.it.fixture.OutboxRow;
 import io.outboxcdc.it.fixture.Outboxctl;
@@ -34,7 +35,7 @@ class DailyCommandsIT extends BillingPipeline {
                 .doesNotContain("MISSING");
 
         outbox.execute("CREATE PUBLICATION other");
-        pipeline.stack().connect().createStopped("other", ConnectorVariant.json(stock("other")));
+        pipeline.stack().connect().createStopped("other", stock("other"));
         try {
             assertThat(run(1, "status").errors()).contains("billing, other");
             assertThat(run(1, "holds list").errors()).contains("billing, other");
@@ -47,11 +48,10 @@ class DailyCommandsIT extends BillingPipeline {
                     .startsWith("0 held");
 
             // Debezium's connector would create the missing slot, and skip events.
-            pipeline.stack()
-                    .connect()
-                    .setOffsets(
-                            "other",
-                            "{\"offsets\": [{\"partition\": {\"server\": \"other\"}, \"offset\": {\"lsn\": 1000, \"lsn_commit\": 1000}}]}");
+            ConnectCalls.setOffsets(
+                    pipeline.stack().connect(),
+                    "other",
+                    "{\"offsets\": [{\"partition\": {\"server\": \"other\"}, \"offset\": {\"lsn\": 1000, \"lsn_commit\": 1000}}]}");
             assertThat(run(1, "resume --connector=other").errors()).containsPattern("\\[(SLOT|OFFSET)_");
             for (String deletion : List.of("--delete-offset", "--delete-connector")) {
                 assertThat(run(2, "stop --connector=other " + deletion).errors())
@@ -61,11 +61,12 @@ class DailyCommandsIT extends BillingPipeline {
                                 .asText())
                         .isEqualTo("dry-run");
             }
-            assertThat(pipeline.stack().connect().offsets("other").toString()).contains("lsn_commit");
+            assertThat(ConnectCalls.offsets(pipeline.stack().connect(), "other").toString())
+                    .contains("lsn_commit");
             assertThat(json(0, "stop --connector=other --delete-offset --delete-connector --yes")
                             .findValuesAsText("state"))
                     .containsExactly("DELETED");
-            assertThat(pipeline.stack().connect().connectors()).containsExactly("billing");
+            assertThat(pipeline.stack().connect().names()).containsExactly("billing");
         } finally {
             pipeline.stack().connect().delete("other");
             outbox.execute("DROP PUBLICATION other");

@@ -5,9 +5,9 @@ import io.outboxcdc.it.fixture.ConnectorVariant;
 import io.outboxcdc.it.fixture.Outboxctl;
 import io.outboxcdc.it.fixture.TestHome;
 import io.outboxcdc.it.fixture.TestStacks;
+import io.outboxcdc.pipeline.connect.ConnectRestException;
 import io.outboxcdc.stack.LocalStack;
 import io.outboxcdc.stack.OutboxPipeline;
-import io.outboxcdc.stack.StackException;
 import io.outboxcdc.stack.StackOptions;
 import io.outboxcdc.stack.StackSize;
 import io.outboxcdc.stack.StackWorker;
@@ -37,7 +37,7 @@ class DelayedAssignmentIT {
             follower.process().stop();
             await("a new leader")
                     .atMost(SOON)
-                    .ignoreException(StackException.class)
+                    .ignoreException(ConnectRestException.class)
                     .untilAsserted(() -> stack.connect()
                             .put("other", ConnectorVariant.named("other").json()));
             await().atMost(SOON)

@@ -3,11 +3,13 @@ package io.outboxcdc.it.commands;
 import com.fasterxml.jackson.databind.ObjectMapper;
 import com.fasterxml.jackson.databind.node.ObjectNode;
 import io.outboxcdc.it.fixture.CommandResult;
+import io.outboxcdc.it.fixture.ConnectCalls;
 import io.outboxcdc.it.fixture.ConnectorVariant;
 import io.outboxcdc.it.fixture.OnSharedPipeline;
 import io.outboxcdc.it.fixture.Outboxctl;
 import io.outboxcdc.it.fixture.TestStacks;
 import io.outboxcdc.it.fixture.Topics;
+import io.outboxcdc.pipeline.connect.ConnectClient;
 import io.outboxcdc.sql.internal.task.Lsn;
 import io.outboxcdc.stack.PostgresAddress;
 import org.junit.jupiter.api.BeforeAll;
@@ -69,7 +71,7 @@ class DeployCommandIT extends OnSharedPipeline {
                         "[SLOT_MISSING] slot nowhere",
                         "[PUBLICATION_MISSING] publication nowhere")
                 .doesNotContain("hunter2");
-        assertThat(connect().connectors()).doesNotContain("nowhere");
+        assertThat(connect().names()).doesNotContain("nowhere");
     }
 
     /** Checking the default value instead would add misleading advice to accept a loss. */
@@ -125,7 +127,7 @@ class DeployCommandIT extends OnSharedPipeline {
 
         assertThat(deployed("deployed", first, "--dry-run"))
                 .contains("is new", "+ slot.name=deployed", "Nothing was done");
-        assertThat(connect().connectors()).doesNotContain("deployed");
+        assertThat(connect().names()).doesNotContain("deployed");
 
         assertThat(deployed("deployed", first)).contains("Connector deployed delivers");
         assertThat(outbox.slotIsRead("deployed")).isTrue();
@@ -144,13 +146,18 @@ class DeployCommandIT extends OnSharedPipeline {
     @Test
     void anInterruptedDeploymentIsCompletedAndAPausedConnectorIsKept() throws Exception {
         ConnectorVariant kept = ready("kept");
-        connect().createStopped("kept", kept.json());
+        connect().createStopped("kept", ConnectClient.parse(kept.json()));
 
         assertThat(deployed("kept", kept, "--keep-existing")).contains("Connector kept delivers");
 
         connect().pause("kept");
         await().atMost(SOON)
-                .until(() -> connect().status("kept").orElseThrow().state().equals("PAUSED"));
+                .until(() -> connect()
+                        .status("kept")
+                        .orElseThrow()
+                        .connector()
+                        .name()
+                        .equals("PAUSED"));
         assertThat(deployed("kept", kept, "--keep-existing")).contains("Connector kept is unchanged");
         connect().delete("kept");
     }
@@ -159,10 +166,11 @@ class DeployCommandIT extends OnSharedPipeline {
     void anOffsetThatDoesNotFitSlotAndServerIsRefusedAlsoWhenItsConnectorIsMissing() throws Exception {
         ConnectorVariant moved = ready("moved");
         deployed("moved", moved);
-        await().atMost(SOON).until(() -> connect().offsets("moved").isPresent());
+        await().atMost(SOON)
+                .until(() -> ConnectCalls.offsets(connect(), "moved").isPresent());
         connect().stop("moved");
         await().atMost(SOON).until(() -> !outbox.slotIsRead("moved"));
-        String offsets = connect().offsets("moved").orElseThrow();
+        String offsets = ConnectCalls.offsets(connect(), "moved").orElseThrow();
         outbox.writeElsewhere();
         outbox.execute("SELECT pg_replication_slot_advance('moved', pg_current_wal_lsn())");
 
@@ -170,16 +178,15 @@ class DeployCommandIT extends OnSharedPipeline {
                 .contains("[OFFSET_GAP] ", "outboxctl slot recover")
                 .doesNotContain("DELETE");
 
-        connect().setOffsets("moved", "{\"offsets\": " + with(offsets, position -> position + (1L << 40)) + "}");
+        ConnectCalls.setOffsets(
+                connect(), "moved", "{\"offsets\": " + with(offsets, position -> position + (1L << 40)) + "}");
         assertThat(refusal("moved", moved)).contains("[OFFSET_AHEAD] ");
         connect().delete("moved");
         assertThat(refusal("moved", moved)).contains("[OFFSET_AHEAD] ");
-        assertThat(connect().connectors())
-                .as("made to see the offset, and removed")
-                .doesNotContain("moved");
+        assertThat(connect().names()).as("made to see the offset, and removed").doesNotContain("moved");
 
-        connect().createStopped("moved", moved.json());
-        connect().setOffsets("moved", "{\"offsets\": " + offsets + "}");
+        connect().createStopped("moved", ConnectClient.parse(moved.json()));
+        ConnectCalls.setOffsets(connect(), "moved", "{\"offsets\": " + offsets + "}");
         outbox.execute("SELECT pg_drop_replication_slot('moved')");
         assertThat(refusal("moved", moved)).contains("[OFFSET_WITHOUT_SLOT] ", "[SLOT_MISSING] ");
 
@@ -190,7 +197,7 @@ class DeployCommandIT extends OnSharedPipeline {
         outbox.writeElsewhere();
         long later = Lsn.parse(outbox.walPosition()).position();
         outbox.writeElsewhere();
-        connect().setOffsets("moved", "{\"offsets\": " + with(offsets, position -> later) + "}");
+        ConnectCalls.setOffsets(connect(), "moved", "{\"offsets\": " + with(offsets, position -> later) + "}");
         assertThat(refusal("moved", moved)).contains("[OFFSET_OF_ANOTHER_SLOT] ");
         outbox.execute("DELETE FROM outbox_slot WHERE slot_name = 'moved'");
 
@@ -199,7 +206,7 @@ class DeployCommandIT extends OnSharedPipeline {
         long passed = Lsn.parse(outbox.walPosition()).position();
         outbox.writeElsewhere();
         String ofLongAgo = with(offsets, position -> passed).replaceAll("(?<=\"ts_usec\":)\\d+", "0");
-        connect().setOffsets("moved", "{\"offsets\": " + ofLongAgo + "}");
+        ConnectCalls.setOffsets(connect(), "moved", "{\"offsets\": " + ofLongAgo + "}");
         outbox.execute("ALTER ROLE outbox_monitor REPLICATION");
         assertThat(refusal("moved", moved)).contains("[OFFSET_PASSED] ");
         outbox.execute("ALTER ROLE outbox_monitor NOREPLICATION");

@@ -1,6 +1,7 @@
 package io.outboxcdc.it.commands;
 
 import io.outboxcdc.it.fixture.CommandResult;
+import io.outboxcdc.it.fixture.ConnectCalls;
 import io.outboxcdc.it.fixture.ConnectorVariant;
 import io.outboxcdc.it.fixture.OperatedPipeline;
 import io.outboxcdc.it.fixture.Outboxctl;
@@ -53,7 +54,7 @@ class FollowedDeployAdviceIT extends OperatedPipeline {
     @AfterEach
     void theNeighbourStillDelivers() throws SQLException {
         topics.await("outbox.event." + NEIGHBOUR, insert(NEIGHBOUR, PAYLOAD), SOON);
-        connect().connectors().stream().filter(name -> !name.equals(NEIGHBOUR)).forEach(connect()::delete);
+        connect().names().stream().filter(name -> !name.equals(NEIGHBOUR)).forEach(connect()::delete);
         await().atMost(SOON)
                 .ignoreExceptions()
                 .untilAsserted(() -> outbox.execute("SELECT pg_drop_replication_slot(slot_name)"
@@ -215,7 +216,7 @@ class FollowedDeployAdviceIT extends OperatedPipeline {
     /** Bypasses the checks of {@code deploy}, as curl does. */
     private void start(String name, Map<String, String> settings) throws SQLException {
         connect().put(name, ConnectorVariant.json(settings));
-        connect().awaitRunning(name, SOON);
+        ConnectCalls.awaitRunning(connect(), name, SOON);
         await().atMost(SOON).until(() -> outbox.slotIsRead(name));
         assertAllArriveInOrder(name);
     }

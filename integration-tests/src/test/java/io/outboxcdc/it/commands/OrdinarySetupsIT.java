@@ -1,6 +1,7 @@
 package io.outboxcdc.it.commands;
 
 import com.fasterxml.jackson.databind.JsonNode;
+import io.outboxcdc.it.fixture.ConnectCalls;
 import io.outboxcdc.it.fixture.ConnectorVariant;
 import io.outboxcdc.it.fixture.MonitorProcess;
 import io.outboxcdc.it.fixture.OperatedPipeline;
@@ -190,9 +191,7 @@ class OrdinarySetupsIT extends OperatedPipeline {
                     "io.outboxcdc.router.OutboxRouter"));
             pipeline.stack().connect().put("outbox", ConnectorVariant.json(settings));
             await().atMost(SOON)
-                    .until(() -> pipeline.stack()
-                            .connect()
-                            .offsets("outbox")
+                    .until(() -> ConnectCalls.offsets(pipeline.stack().connect(), "outbox")
                             .filter(offsets -> offsets.contains("lsn_commit"))
                             .isPresent());
             UUID id = UUID.randomUUID();

@@ -1,5 +1,6 @@
 package io.outboxcdc.it.commands;
 
+import io.outboxcdc.it.fixture.ConnectCalls;
 import io.outboxcdc.it.fixture.ConnectorVariant;
 import io.outboxcdc.it.fixture.OnSharedPipeline;
 import io.outboxcdc.it.fixture.Outboxctl;
@@ -126,7 +127,8 @@ class SharedChecksIT extends OnSharedPipeline {
     void aSecondServiceIsAdvisedToUseItsOwnNameAndPrefix() throws Exception {
         ConnectorVariant billing = ConnectorVariant.named("billing").with("topic.prefix", "tenants");
         await().atMost(SOON)
-                .until(() -> pipeline.stack().connect().offsets("tenants").isPresent());
+                .until(() -> ConnectCalls.offsets(pipeline.stack().connect(), "tenants")
+                        .isPresent());
         // Paused, so that the new slot stays ahead of the first service's offset.
         pipeline.stack().connect().pause("tenants");
         try {
@@ -138,6 +140,7 @@ class SharedChecksIT extends OnSharedPipeline {
                             .tasks()
                             .get(0)
                             .state()
+                            .name()
                             .equals("PAUSED"));
             billing.createTable(outbox, "jsonb");
 

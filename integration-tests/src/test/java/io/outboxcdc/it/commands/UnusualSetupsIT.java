@@ -4,7 +4,7 @@ import com.fasterxml.jackson.databind.ObjectMapper;
 import io.outboxcdc.it.fixture.ConnectorVariant;
 import io.outboxcdc.it.fixture.OnSharedPipeline;
 import io.outboxcdc.it.fixture.Topics;
-import io.outboxcdc.stack.ConnectorStatus;
+import io.outboxcdc.pipeline.connect.ReportedState;
 import org.apache.kafka.clients.consumer.ConsumerRecord;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
@@ -277,6 +277,6 @@ class UnusualSetupsIT extends OnSharedPipeline {
     }
 
     private static void assertRunning(String connector) {
-        assertThat(connect().status(connector).map(ConnectorStatus::isRunning)).isEqualTo(Optional.of(true));
+        assertThat(connect().status(connector).map(ReportedState::isRunning)).isEqualTo(Optional.of(true));
     }
 }

@@ -6,7 +6,7 @@ import io.outboxcdc.it.fixture.OutboxRow;
 import io.outboxcdc.it.fixture.RequiresProgram;
 import io.outboxcdc.it.fixture.SharedPipeline;
 import io.outboxcdc.it.fixture.TestHome;
-import io.outboxcdc.stack.ConnectRest;
+import io.outboxcdc.pipeline.connect.ConnectClient;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
@@ -30,7 +30,7 @@ class DefaultHoldUpgradeIT {
     void theUpgradeStartsToHoldAndAReturnLosesNothing(@TempDir Path folder) throws Exception {
         SharedPipeline.stopIdle();
         try (ReleasedPipeline pipeline = new ReleasedPipeline(folder)) {
-            ConnectRest connect = pipeline.stack.connect();
+            ConnectClient connect = pipeline.stack.connect();
             Map<String, String> settings = pipeline.installSchema();
             settings.remove(ConnectorVariant.ROUTER + "on.invalid.event");
             connect.put("outbox", ConnectorVariant.json(settings));

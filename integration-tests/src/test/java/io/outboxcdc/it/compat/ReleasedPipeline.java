@@ -1,6 +1,7 @@
 package io.outboxcdc.it.compat;
 
 import io.outboxcdc.it.fixture.CommandResult;
+import io.outboxcdc.it.fixture.ConnectCalls;
 import io.outboxcdc.it.fixture.ConnectorVariant;
 import io.outboxcdc.it.fixture.DocumentedBlocks;
 import io.outboxcdc.it.fixture.MonitorProcess;
@@ -94,7 +95,7 @@ final class ReleasedPipeline implements AutoCloseable {
     }
 
     String routerVersion() {
-        return stack.connect().plugins().stream()
+        return ConnectCalls.plugins(stack.connect()).stream()
                 .filter(plugin -> plugin.className().endsWith(".OutboxRouter"))
                 .findFirst()
                 .orElseThrow()

@@ -1,6 +1,7 @@
 package io.outboxcdc.it.compat;
 
 import io.outboxcdc.it.faults.WorkerInstallation;
+import io.outboxcdc.it.fixture.ConnectCalls;
 import io.outboxcdc.it.fixture.ConnectorVariant;
 import io.outboxcdc.it.fixture.ConvertedOutbox;
 import io.outboxcdc.it.fixture.OutboxTable;
@@ -10,8 +11,8 @@ import io.outboxcdc.it.fixture.SharedPipeline;
 import io.outboxcdc.it.fixture.TestStacks;
 import io.outboxcdc.it.fixture.Topics;
 import io.outboxcdc.it.fixture.WorkerMetrics;
-import io.outboxcdc.stack.ConnectRest;
-import io.outboxcdc.stack.ConnectorStatus;
+import io.outboxcdc.pipeline.connect.ConnectClient;
+import io.outboxcdc.pipeline.connect.ReportedState;
 import io.outboxcdc.stack.OutboxPipeline;
 import io.outboxcdc.stack.StackOptions;
 import org.junit.jupiter.api.AfterAll;
@@ -147,7 +148,8 @@ class SupportedVersionsIT {
         } else {
             pipeline.stack().connectProcess().start();
         }
-        assertThat(connect().plugins()).anyMatch(plugin -> plugin.version().equals(connect));
+        assertThat(ConnectCalls.plugins(connect()))
+                .anyMatch(plugin -> plugin.version().equals(connect));
 
         OutboxTable database = new OutboxTable(pipeline.stack().postgres());
         ConnectorVariant connector = ConnectorVariant.named(name).with("max.batch.size", "100");
@@ -189,7 +191,7 @@ class SupportedVersionsIT {
         return await().atMost(SOON)
                 .until(
                         () -> connect().status(name),
-                        status -> status.filter(ConnectorStatus::hasFailed).isPresent())
+                        status -> status.filter(ReportedState::hasFailed).isPresent())
                 .toString();
     }
 
@@ -211,7 +213,7 @@ class SupportedVersionsIT {
         }
     }
 
-    private static ConnectRest connect() {
+    private static ConnectClient connect() {
         return pipeline.stack().connect();
     }
 }

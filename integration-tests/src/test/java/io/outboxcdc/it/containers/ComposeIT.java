@@ -7,7 +7,7 @@ import io.outboxcdc.it.fixture.LoggedProcess;
 import io.outboxcdc.it.fixture.OutboxTable;
 import io.outboxcdc.it.fixture.Shell;
 import io.outboxcdc.it.fixture.TestHome;
-import io.outboxcdc.stack.ConnectRest;
+import io.outboxcdc.pipeline.connect.ConnectClient;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.Tag;
@@ -212,17 +212,18 @@ class ComposeIT {
 
     @Test
     void aConnectorThatWasChangedStaysSoWhenTheStackIsStartedAgain() throws Exception {
-        ConnectRest connect = new ConnectRest(URI.create("http://localhost:" + stack.port("CONNECT")));
+        ConnectClient connect = new ConnectClient(URI.create("http://localhost:" + stack.port("CONNECT")));
         connect.pause("outbox");
-        eventually(
-                () -> assertThat(connect.status("outbox").orElseThrow().state()).isEqualTo("PAUSED"));
+        eventually(() -> assertThat(
+                        connect.status("outbox").orElseThrow().connector().name())
+                .isEqualTo("PAUSED"));
 
         long before = timesLeftAlone();
 
         stack.run("docker compose up -d connector prometheus");
 
         eventually(() -> assertThat(timesLeftAlone()).isGreaterThan(before));
-        assertThat(connect.status("outbox").orElseThrow().state()).isEqualTo("PAUSED");
+        assertThat(connect.status("outbox").orElseThrow().connector().name()).isEqualTo("PAUSED");
         assertThat(stack.run(shown("docker compose run"))).contains("Connector outbox delivers.");
     }
 

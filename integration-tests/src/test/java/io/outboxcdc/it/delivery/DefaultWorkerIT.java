@@ -1,6 +1,7 @@
 package io.outboxcdc.it.delivery;
 
 import com.fasterxml.jackson.databind.JsonNode;
+import io.outboxcdc.it.fixture.ConnectCalls;
 import io.outboxcdc.it.fixture.ConnectProxy;
 import io.outboxcdc.it.fixture.ConnectorVariant;
 import io.outboxcdc.it.fixture.DiscoveredPipelines;
@@ -108,7 +109,7 @@ class DefaultWorkerIT {
         status.expect(0, SOON);
         assertThat(watched.told()).isEmpty();
         assertThat(watched.text(watched.monitor().url() + "metrics")).containsPattern("connector_restarts_total.*} 0");
-        assertThat(watched.connect().offsets("outbox").orElseThrow())
+        assertThat(ConnectCalls.offsets(watched.connect(), "outbox").orElseThrow())
                 .contains("\"offset_flush_interval_ms\":60000", "\"exactly_once\":false");
     }
 

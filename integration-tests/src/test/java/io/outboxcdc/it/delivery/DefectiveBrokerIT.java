@@ -52,7 +52,7 @@ class DefectiveBrokerIT {
 
             // The worker decides, so the connector's configuration alone changes nothing.
             assertThat(run(stack, 1, "deploy", atLeastOnce)).contains(CODE);
-            assertThat(stack.connect().connectors()).isEmpty();
+            assertThat(stack.connect().names()).isEmpty();
             stack.connect().put("outbox", ConnectorVariant.named("outbox").json());
             assertThat(FailedTask.awaitCause(stack.connect(), "outbox")).startsWith("KAFKA_20734:");
             assertThat(topics.names()).doesNotContain(TOPIC);

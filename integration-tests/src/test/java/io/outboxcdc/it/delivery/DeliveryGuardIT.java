@@ -2,6 +2,7 @@ package io.outboxcdc.it.delivery;
 
 import io.outboxcdc.it.faults.WorkerInstallation;
 import io.outboxcdc.it.faults.WorkerInstallation.Software;
+import io.outboxcdc.it.fixture.ConnectCalls;
 import io.outboxcdc.it.fixture.ConnectorVariant;
 import io.outboxcdc.it.fixture.ConvertedOutbox;
 import io.outboxcdc.it.fixture.OutboxRow;
@@ -11,7 +12,7 @@ import io.outboxcdc.it.fixture.SharedPipeline;
 import io.outboxcdc.it.fixture.TestHome;
 import io.outboxcdc.it.fixture.TestStacks;
 import io.outboxcdc.it.fixture.Topics;
-import io.outboxcdc.stack.ConnectRest;
+import io.outboxcdc.pipeline.connect.ConnectClient;
 import io.outboxcdc.stack.LocalStack;
 import io.outboxcdc.stack.OutboxPipeline;
 import io.outboxcdc.stack.StackOptions;
@@ -64,7 +65,7 @@ class DeliveryGuardIT {
                 .withWorkerSettings(Map.of("exactly.once.source.support", exactlyOnce ? "enabled" : "disabled"));
         try (OutboxPipeline pipeline = TestStacks.startWithoutConnector(options);
                 Topics topics = new Topics(pipeline.stack().bootstrapServers())) {
-            ConnectRest connect = pipeline.stack().connect();
+            ConnectClient connect = pipeline.stack().connect();
             UUID event = new OutboxTable(pipeline.stack().postgres()).insert(OutboxRow.of("order"));
 
             connect.put("outbox", ConnectorVariant.json(strict));
@@ -98,7 +99,7 @@ class DeliveryGuardIT {
                         .toString());
 
         try (OutboxPipeline pipeline = TestStacks.startWithoutConnector(StackOptions.of(installation.home()))) {
-            ConnectRest connect = pipeline.stack().connect();
+            ConnectClient connect = pipeline.stack().connect();
             ConnectorVariant shipped = ConnectorVariant.named("outbox");
 
             connect.put("outbox", shipped.json());
@@ -122,7 +123,8 @@ class DeliveryGuardIT {
     void anInstalledGuardIsRecordedInTheOffset() {
         try (SharedPipeline pipeline = SharedPipeline.start()) {
             awaitGuardState(pipeline.stack().connect(), true);
-            assertThat(pipeline.stack().connect().offsets("outbox").orElseThrow())
+            assertThat(ConnectCalls.offsets(pipeline.stack().connect(), "outbox")
+                            .orElseThrow())
                     .contains("\"exactly_once\":true", "offset_flush_interval_ms")
                     .doesNotContain("outbox_safeguards_off");
         }
@@ -142,10 +144,11 @@ class DeliveryGuardIT {
         topics.await(own.events(), event, SOON);
     }
 
-    private static void awaitGuardState(ConnectRest connect, boolean installed) {
+    private static void awaitGuardState(ConnectClient connect, boolean installed) {
         await().atMost(SOON)
-                .untilAsserted(() ->
-                        assertThat(connect.offsets("outbox").orElse("")).contains("\"delivery_guard\":" + installed));
+                .untilAsserted(
+                        () -> assertThat(ConnectCalls.offsets(connect, "outbox").orElse(""))
+                                .contains("\"delivery_guard\":" + installed));
     }
 
     private static String doctor(LocalStack stack) throws Exception {

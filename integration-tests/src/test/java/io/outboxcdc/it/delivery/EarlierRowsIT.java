@@ -1,6 +1,7 @@
 package io.outboxcdc.it.delivery;
 
 import io.outboxcdc.it.fixture.CommandResult;
+import io.outboxcdc.it.fixture.ConnectCalls;
 import io.outboxcdc.it.fixture.ConnectorVariant;
 import io.outboxcdc.it.fixture.FailedTask;
 import io.outboxcdc.it.fixture.OperatedPipeline;
@@ -79,7 +80,8 @@ class EarlierRowsIT extends OperatedPipeline {
     void aDeletedOffsetDoesNotHideTheLossOfAnOwnTablesSlot(Advice advice) throws Exception {
         useOwnTable();
         put();
-        await().atMost(SOON).until(() -> connect().offsets("outbox").isPresent());
+        await().atMost(SOON)
+                .until(() -> ConnectCalls.offsets(connect(), "outbox").isPresent());
         if (advice != Advice.SNAPSHOT) {
             assertDelivered();
         }
@@ -99,7 +101,7 @@ class EarlierRowsIT extends OperatedPipeline {
             case CREATE_SLOT -> {
                 written.subList(1, written.size()).clear();
                 outbox.execute(error.first("(SELECT .*\\))"));
-                connect().restart("outbox");
+                connect().restart("outbox", false);
             }
         }
         // A snapshot and the stream would otherwise both have the next row.
@@ -116,7 +118,7 @@ class EarlierRowsIT extends OperatedPipeline {
         settings.keySet().removeIf(name -> name.contains("snapshot."));
         settings.put("snapshot.delay.ms", "5000");
         put();
-        connect().awaitRunning("outbox", SOON);
+        ConnectCalls.awaitRunning(connect(), "outbox", SOON);
         write(3);
 
         PrintedAdvice error = new PrintedAdvice("SNAPSHOT_UNORDERED", FailedTask.awaitCause(connect(), "outbox"));

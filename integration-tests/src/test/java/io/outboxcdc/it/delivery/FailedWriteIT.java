@@ -1,6 +1,7 @@
 package io.outboxcdc.it.delivery;
 
 import io.outboxcdc.it.faults.WorkerInstallation;
+import io.outboxcdc.it.fixture.ConnectCalls;
 import io.outboxcdc.it.fixture.ConnectorVariant;
 import io.outboxcdc.it.fixture.FailedTask;
 import io.outboxcdc.it.fixture.OutboxRow;
@@ -15,7 +16,7 @@ import io.outboxcdc.it.fixture.StackReset;
 import io.outboxcdc.it.fixture.TestKafka;
 import io.outboxcdc.it.fixture.TestStacks;
 import io.outboxcdc.it.fixture.Topics;
-import io.outboxcdc.stack.ConnectorStatus;
+import io.outboxcdc.pipeline.connect.ReportedState;
 import io.outboxcdc.stack.LocalStack;
 import io.outboxcdc.stack.OutboxPipeline;
 import io.outboxcdc.stack.StackOptions;
@@ -118,7 +119,7 @@ class FailedWriteIT {
             allowEverything();
             kafka.throttle(NAME, null);
             assertThat(FailedTask.awaitCause(stack.connect(), NAME)).startsWith(DENIED);
-            stack.connect().restart(NAME);
+            stack.connect().restart(NAME, false);
 
             events.awaitAll();
         }
@@ -135,7 +136,7 @@ class FailedWriteIT {
         assertThat(FailedTask.awaitCause(stack.connect(), NAME)).startsWith("RECORD_TOO_LARGE_FOR_KAFKA");
 
         kafka.configure(TOPIC, "max.message.bytes", "1000000");
-        stack.connect().restart(NAME);
+        stack.connect().restart(NAME, false);
 
         assertFirstCopies(written);
     }
@@ -148,7 +149,7 @@ class FailedWriteIT {
         assertThat(FailedTask.awaitCause(stack.connect(), NAME)).contains("RecordTooLargeException");
 
         kafka.configure(TOPIC, "max.message.bytes", "1000000");
-        stack.connect().restart(NAME);
+        stack.connect().restart(NAME, false);
 
         assertFirstCopies(written);
     }
@@ -196,9 +197,10 @@ class FailedWriteIT {
         String override = "producer.override." + IN_FLIGHT;
         String file = file(Map.of(override, "5", "producer.override.enable.idempotence", "true"));
 
-        assertThat(stack.connect().validate(NAME, file).problems()).containsOnlyKeys(override);
+        assertThat(ConnectCalls.validate(stack.connect(), NAME, file).problems())
+                .containsOnlyKeys(override);
         assertThatThrownBy(() -> stack.connect().put(NAME, file)).hasMessageContaining(override);
-        assertThat(stack.connect().connectors()).isEmpty();
+        assertThat(stack.connect().names()).isEmpty();
     }
 
     /** This test and the next three run last, because they change the worker. */
@@ -210,7 +212,7 @@ class FailedWriteIT {
         stack.connectProcess().stop();
         Releases.install(installation, version, Releases.CURRENT);
         stack.connectProcess().start();
-        assertThat(stack.connect().plugins())
+        assertThat(ConnectCalls.plugins(stack.connect()))
                 .anyMatch(plugin -> plugin.version().equals(version));
 
         anEventThatItsTopicRefusesKeepsItsPlaceOnceTheLimitIsRaised("dead-letter", 100_000, "50000");
@@ -224,7 +226,7 @@ class FailedWriteIT {
         stack.connectProcess().stop();
         Releases.install(installation, "3.7.2", version);
         stack.connectProcess().start();
-        assertThat(stack.connect().plugins())
+        assertThat(ConnectCalls.plugins(stack.connect()))
                 .anyMatch(plugin -> plugin.version().equals(version));
 
         debeziumsOwnConnectorClassKeepsTheOrderToo();
@@ -252,7 +254,7 @@ class FailedWriteIT {
 
         assertThat(FailedTask.awaitCause(stack.connect(), NAME)).startsWith("DEAD_LETTERS_EXPIRE:");
         allowEverything();
-        stack.connect().restart(NAME);
+        stack.connect().restart(NAME, false);
         try (Topics topics = new Topics(stack.bootstrapServers())) {
             topics.await(letters, invalid, SOON);
         }
@@ -275,7 +277,7 @@ class FailedWriteIT {
     }
 
     private static boolean hasFailed() {
-        return stack.connect().status(NAME).filter(ConnectorStatus::hasFailed).isPresent();
+        return stack.connect().status(NAME).filter(ReportedState::hasFailed).isPresent();
     }
 
     /** Also hides the topic's limit, since the router would otherwise make a dead letter. */

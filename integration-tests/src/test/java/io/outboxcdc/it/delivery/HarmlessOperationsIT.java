@@ -55,7 +55,7 @@ class HarmlessOperationsIT extends OperatedPipeline {
         assertFlows();
 
         // A new task has published nothing that would vouch for its configuration.
-        pipeline.stack().connect().restart(table);
+        pipeline.stack().connect().restart(table, false);
         await().atMost(SOON).until(() -> outbox.slotIsRead(table));
         run(3, "deadletters redrive --all --yes --connector=" + table);
 
@@ -147,7 +147,7 @@ class HarmlessOperationsIT extends OperatedPipeline {
             outbox.execute("ALTER ROLE outbox_cdc CONNECTION LIMIT -1");
         }
 
-        pipeline.stack().connect().restart("outbox");
+        pipeline.stack().connect().restart("outbox", false);
 
         topics.await(shop.letters(), oversized, SOON);
         assertThat(keptRows()).isOne();

@@ -33,7 +33,7 @@ class HeldBacklogIT extends OperatedPipeline {
         topics.await("outbox.event.customer", outbox.insert(OutboxRow.of("customer")), LONG);
         assertThat(json(3, "holds list").path("held_events").asInt()).isEqualTo(EVENTS);
 
-        connect().restart("outbox");
+        connect().restart("outbox", false);
         run(0, "deadletters redrive --yes --set-null headers " + invalid);
 
         await().atMost(LONG)

@@ -52,7 +52,7 @@ class HoldChoicesIT extends OperatedPipeline {
         assertThat(topics.idsOf(topic)).containsExactly(first);
 
         kafka().configure(topic, "max.message.bytes", "1000000");
-        connect().restart("outbox"); // the task would learn the new limit only after a while
+        connect().restart("outbox", false); // the task would learn the new limit only after a while
         run(0, "deadletters redrive --yes " + refused);
 
         topics.await(topic, third, SOON);

@@ -4,7 +4,7 @@ import io.outboxcdc.it.fixture.OutboxTable;
 import io.outboxcdc.it.fixture.TestHome;
 import io.outboxcdc.it.fixture.TestStacks;
 import io.outboxcdc.it.fixture.Topics;
-import io.outboxcdc.stack.ConnectorStatus;
+import io.outboxcdc.pipeline.connect.ReportedState;
 import io.outboxcdc.stack.LocalStack;
 import io.outboxcdc.stack.OutboxPipeline;
 import io.outboxcdc.stack.PostgresAddress;
@@ -114,7 +114,7 @@ class RollingRestartIT {
         OutboxTable outbox = new OutboxTable(stack.postgres());
         String position = outbox.walPosition();
         await().atMost(SOON).pollInterval(Duration.ofMillis(500)).until(() -> {
-            stack.connect().status(OutboxPipeline.CONNECTOR).ifPresent(ConnectorStatus::throwIfFailed);
+            stack.connect().status(OutboxPipeline.CONNECTOR).ifPresent(ReportedState::throwIfFailed);
             return outbox.slotHasConfirmed(position);
         });
     }

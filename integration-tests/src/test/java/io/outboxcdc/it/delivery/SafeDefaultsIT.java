@@ -1,5 +1,6 @@
 package io.outboxcdc.it.delivery;
 
+import io.outboxcdc.it.fixture.ConnectCalls;
 import io.outboxcdc.it.fixture.ConnectorVariant;
 import io.outboxcdc.it.fixture.OperatedPipeline;
 import org.junit.jupiter.api.Tag;
@@ -93,7 +94,8 @@ class SafeDefaultsIT extends OperatedPipeline {
                 .hasMessageContainingAll(key, "accept.unsafe.settings");
 
         String accepted = unsafe.with("accept.unsafe.settings", key).json();
-        assertThat(connect().validate("unsafe", accepted).problems()).isEmpty();
+        assertThat(ConnectCalls.validate(connect(), "unsafe", accepted).problems())
+                .isEmpty();
     }
 
     @Test

@@ -8,8 +8,8 @@ import io.outboxcdc.it.fixture.TestHome;
 import io.outboxcdc.it.fixture.TestKafka;
 import io.outboxcdc.it.fixture.TestStacks;
 import io.outboxcdc.it.fixture.Topics;
-import io.outboxcdc.stack.ConnectRest;
-import io.outboxcdc.stack.ConnectorStatus;
+import io.outboxcdc.pipeline.connect.ConnectClient;
+import io.outboxcdc.pipeline.connect.ReportedState;
 import io.outboxcdc.stack.OutboxPipeline;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
@@ -79,17 +79,17 @@ class SlowBrokerIT {
     void aQuotaThatExpiresATransactionIsNamed() throws Exception {
         try (OutboxPipeline pipeline = TestStacks.start(TestHome.options());
                 Topics topics = new Topics(pipeline.stack().bootstrapServers())) {
-            ConnectRest connect = pipeline.stack().connect();
+            ConnectClient connect = pipeline.stack().connect();
             TestKafka.of(pipeline.stack()).throttle("outbox", 200_000.0);
             Map<UUID, OutboxRow> rows = rowsThatDoNotCompress();
 
             new OutboxTable(pipeline.stack().postgres()).insertAll(rows);
 
-            ConnectorStatus failed = await().atMost(AT_MOST)
-                    .until(() -> connect.status("outbox").orElseThrow(), ConnectorStatus::hasFailed);
+            ReportedState failed = await().atMost(AT_MOST)
+                    .until(() -> connect.status("outbox").orElseThrow(), ReportedState::hasFailed);
             assertThat(failed.toString()).contains("TOPIC_STALLED", "producer_byte_rate");
             TestKafka.of(pipeline.stack()).throttle("outbox", null);
-            connect.restart("outbox");
+            connect.restart("outbox", false);
             topics.await(TOPIC, List.copyOf(rows.keySet()).get(EVENTS - 1), AT_MOST);
             assertThat(topics.idsOf(TOPIC)).containsExactlyElementsOf(rows.keySet());
         }

@@ -8,8 +8,8 @@ import io.outboxcdc.it.fixture.TestHome;
 import io.outboxcdc.it.fixture.TestKafka;
 import io.outboxcdc.it.fixture.TestStacks;
 import io.outboxcdc.it.fixture.Topics;
+import io.outboxcdc.pipeline.connect.ConnectClient;
 import io.outboxcdc.pipeline.connect.TaskFailure;
-import io.outboxcdc.stack.ConnectRest;
 import io.outboxcdc.stack.OutboxPipeline;
 import io.outboxcdc.stack.StackOptions;
 import io.outboxcdc.stack.StackSize;
@@ -148,7 +148,7 @@ class StalledTaskIT {
         try (OutboxPipeline pipeline = TestStacks.startWithoutConnector(options);
                 Admin admin = TestStacks.admin(pipeline.stack().bootstrapServers());
                 Topics topics = new Topics(pipeline.stack().bootstrapServers())) {
-            ConnectRest connect = pipeline.stack().connect();
+            ConnectClient connect = pipeline.stack().connect();
             connect.put(NAME, ConnectorVariant.json(ConnectorVariant.shipped(AT_LEAST_ONCE)));
             OutboxTable outbox = new OutboxTable(pipeline.stack().postgres());
             topics.await("outbox.event.order", outbox.insert(OutboxRow.of("order")), SOON);
@@ -173,7 +173,7 @@ class StalledTaskIT {
     @Tag("full")
     void aMissingWalSegmentFailsTheTask() throws Exception {
         try (OutboxPipeline pipeline = TestStacks.start(TestHome.options())) {
-            ConnectRest connect = pipeline.stack().connect();
+            ConnectClient connect = pipeline.stack().connect();
             OutboxTable outbox = new OutboxTable(pipeline.stack().postgres());
             awaitConfirmed(outbox);
             connect.stop(NAME);
@@ -214,7 +214,7 @@ class StalledTaskIT {
             throws Exception {
         try (Admin admin = TestStacks.admin(pipeline.stack().bootstrapServers());
                 Topics topics = new Topics(pipeline.stack().bootstrapServers())) {
-            ConnectRest connect = pipeline.stack().connect();
+            ConnectClient connect = pipeline.stack().connect();
             connect.put(NAME, ConnectorVariant.json(settings));
             OutboxTable outbox = new OutboxTable(pipeline.stack().postgres());
             outbox.insert(OutboxRow.of("deleted"));
@@ -231,7 +231,7 @@ class StalledTaskIT {
             failure(connect).ifPresent(failure -> {
                 assertThat(failure.cause()).contains("outbox.event.deleted");
                 assertThat(failure.retriable()).as("the monitor restarts it").isTrue();
-                connect.restart(NAME);
+                connect.restart(NAME, false);
             });
             awaitConfirmed(outbox);
             topics.await("outbox.event.deleted", blocked, SOON);
@@ -240,7 +240,7 @@ class StalledTaskIT {
         }
     }
 
-    static TaskFailure awaitFailure(ConnectRest connect) {
+    static TaskFailure awaitFailure(ConnectClient connect) {
         return await().atMost(SOON)
                 .pollInterval(Duration.ofSeconds(1))
                 .until(() -> failure(connect), Optional::isPresent)
@@ -252,7 +252,7 @@ class StalledTaskIT {
         await().atMost(SOON).pollInterval(Duration.ofMillis(500)).until(() -> outbox.slotHasConfirmed(position));
     }
 
-    private static Optional<TaskFailure> failure(ConnectRest connect) {
+    private static Optional<TaskFailure> failure(ConnectClient connect) {
         return connect.status(NAME).stream()
                 .flatMap(status -> status.tasks().stream())
                 .flatMap(task -> TaskFailure.of(task.trace()).stream())

@@ -95,7 +95,7 @@ class TaskRemediesIT extends OperatedPipeline {
 
     private void assertARestartDelivers(ConvertedOutbox own, String topic) throws Exception {
         write(own);
-        connect().restart(own.name());
+        connect().restart(own.name(), false);
 
         topics.await(topic, written.get(written.size() - 1), SOON);
         assertThat(topics.idsOf(topic)).isEqualTo(written);

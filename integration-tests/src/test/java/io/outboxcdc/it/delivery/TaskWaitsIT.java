@@ -10,8 +10,8 @@ import io.outboxcdc.it.fixture.TestHome;
 import io.outboxcdc.it.sql.fixture.BaseBackup;
 import io.outboxcdc.it.sql.fixture.PostgresVersion;
 import io.outboxcdc.it.sql.fixture.TestServer;
+import io.outboxcdc.pipeline.connect.ConnectClient;
 import io.outboxcdc.sql.SqlScripts;
-import io.outboxcdc.stack.ConnectRest;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
@@ -74,7 +74,7 @@ class TaskWaitsIT extends OperatedPipeline {
                         .with("database.user", "postgres")
                         .with("slot.failover", "false")
                         .with("server.wait.timeout.ms", "3000");
-                ConnectRest connect = pipeline.stack().connect();
+                ConnectClient connect = pipeline.stack().connect();
 
                 connect.put(
                         "holding",
@@ -121,7 +121,7 @@ class TaskWaitsIT extends OperatedPipeline {
             outbox.execute("ALTER ROLE outbox_cdc LOGIN");
         }
         UUID waiting = locked.insert("a", "2");
-        connect().restart("locked");
+        connect().restart("locked", false);
         topics.await(locked.events(), waiting, SOON);
         assertThat(topics.idsOf(locked.events())).hasSize(2);
     }

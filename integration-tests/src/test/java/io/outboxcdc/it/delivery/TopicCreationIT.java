@@ -5,7 +5,7 @@ import io.outboxcdc.it.fixture.OutboxTable;
 import io.outboxcdc.it.fixture.TestHome;
 import io.outboxcdc.it.fixture.TestStacks;
 import io.outboxcdc.it.fixture.Topics;
-import io.outboxcdc.stack.ConnectorStatus;
+import io.outboxcdc.pipeline.connect.ReportedState;
 import io.outboxcdc.stack.LocalStack;
 import io.outboxcdc.stack.OutboxPipeline;
 import io.outboxcdc.stack.StackProcess;
@@ -86,6 +86,6 @@ class TopicCreationIT {
     }
 
     private static void throwIfFailed(LocalStack stack) {
-        stack.connect().status(OutboxPipeline.CONNECTOR).ifPresent(ConnectorStatus::throwIfFailed);
+        stack.connect().status(OutboxPipeline.CONNECTOR).ifPresent(ReportedState::throwIfFailed);
     }
 }

@@ -5,7 +5,7 @@ import io.outboxcdc.it.fixture.OutboxTable;
 import io.outboxcdc.it.fixture.TestHome;
 import io.outboxcdc.it.fixture.TestStacks;
 import io.outboxcdc.it.fixture.Topics;
-import io.outboxcdc.stack.ConnectorStatus;
+import io.outboxcdc.pipeline.connect.ReportedState;
 import io.outboxcdc.stack.JvmProfile;
 import io.outboxcdc.stack.LocalStack;
 import io.outboxcdc.stack.OutboxPipeline;
@@ -128,6 +128,6 @@ class TwentyBacklogsIT {
 
     private static void requireRunning(LocalStack stack) {
         assertThat(stack.connectProcess().isAlive()).as("the worker is alive").isTrue();
-        CONNECTORS.forEach(name -> stack.connect().status(name).ifPresent(ConnectorStatus::throwIfFailed));
+        CONNECTORS.forEach(name -> stack.connect().status(name).ifPresent(ReportedState::throwIfFailed));
     }
 }

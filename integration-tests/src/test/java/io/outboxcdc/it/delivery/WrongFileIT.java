@@ -2,13 +2,14 @@ package io.outboxcdc.it.delivery;
 
 import io.outboxcdc.it.delivery.WrongFile.Mistake;
 import io.outboxcdc.it.fixture.CommandResult;
+import io.outboxcdc.it.fixture.ConnectCalls;
 import io.outboxcdc.it.fixture.ConnectorVariant;
 import io.outboxcdc.it.fixture.OperatedPipeline;
 import io.outboxcdc.it.fixture.OutboxRow;
 import io.outboxcdc.it.fixture.Outboxctl;
 import io.outboxcdc.it.fixture.StackReset;
+import io.outboxcdc.pipeline.connect.ReportedState;
 import io.outboxcdc.pipeline.connect.TaskFailure;
-import io.outboxcdc.stack.ConnectorStatus;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
@@ -70,7 +71,7 @@ class WrongFileIT extends OperatedPipeline {
             case REJECTED -> {
                 assertThat(response.statusCode()).as(response.body()).isGreaterThanOrEqualTo(400);
                 assertThat(response.body()).containsPattern(file.name());
-                assertThat(connect().connectors()).isEmpty();
+                assertThat(connect().names()).isEmpty();
                 assertTheSlotHas(2);
             }
             case FAILS -> {
@@ -85,7 +86,8 @@ class WrongFileIT extends OperatedPipeline {
                 correctAndAwait(first, second);
             }
             case NOT_HEALTHY -> {
-                await().atMost(SOON).until(() -> connect().offsets(name).isPresent() && outbox.slotIsRead("outbox"));
+                await().atMost(SOON)
+                        .until(() -> ConnectCalls.offsets(connect(), name).isPresent() && outbox.slotIsRead("outbox"));
                 CommandResult status = Outboxctl.run(environment(), "status", "--connector=" + name);
                 assertThat(status.output()).startsWith("DEGRADED").contains("[transforms]");
                 correctAndAwait();
@@ -187,7 +189,7 @@ class WrongFileIT extends OperatedPipeline {
                         () -> connect().status(name).stream()
                                 .flatMap(status -> Stream.concat(
                                         Stream.of(status.trace()),
-                                        status.tasks().stream().map(ConnectorStatus.Task::trace)))
+                                        status.tasks().stream().map(ReportedState.Task::trace)))
                                 .flatMap(trace -> TaskFailure.of(trace).stream())
                                 .findFirst(),
                         Optional::isPresent)

@@ -1,9 +1,9 @@
 package io.outboxcdc.it.faults;
 
+import io.outboxcdc.it.fixture.ConnectCalls;
 import io.outboxcdc.it.fixture.ConnectorVariant;
 import io.outboxcdc.it.fixture.OutboxTable;
 import io.outboxcdc.it.fixture.SharedPipeline;
-import io.outboxcdc.it.fixture.TestStacks;
 import io.outboxcdc.stack.LocalStack;
 import org.apache.kafka.clients.admin.Admin;
 import org.apache.kafka.clients.admin.NewTopic;
@@ -198,8 +198,8 @@ class AuditIT {
     }
 
     private static void redeploy(LocalStack stack, Map<String, String> overrides) {
-        TestStacks.connectorStart(stack)
-                .by(() -> stack.connect().put("outbox", Profile.EXACTLY_ONCE.configuration(overrides)), SOON);
+        ConnectCalls.startTask(
+                stack, () -> stack.connect().put("outbox", Profile.EXACTLY_ONCE.configuration(overrides)), SOON);
     }
 
     private static void longTransactionAndBacklog(LocalStack stack, AuditedPipeline audited) throws Exception {

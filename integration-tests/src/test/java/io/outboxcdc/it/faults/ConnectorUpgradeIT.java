@@ -1,10 +1,11 @@
 package io.outboxcdc.it.faults;
 
 import io.outboxcdc.it.faults.WorkerInstallation.Software;
+import io.outboxcdc.it.fixture.ConnectCalls;
+import io.outboxcdc.it.fixture.ConnectorPlugin;
 import io.outboxcdc.it.fixture.ConnectorVariant;
 import io.outboxcdc.it.fixture.DocumentedBlocks;
 import io.outboxcdc.it.fixture.Shell;
-import io.outboxcdc.stack.ConnectorPlugin;
 import io.outboxcdc.stack.OutboxPipeline;
 import io.outboxcdc.stack.StackSize;
 import io.outboxcdc.stack.StackWorker;
@@ -58,7 +59,7 @@ class ConnectorUpgradeIT {
             assertThat(version(software, worker)).isEqualTo(former);
             trial.fault(worker.process()::stop);
             worker.process().start();
-            worker.rest().awaitRunning(OutboxPipeline.CONNECTOR, SOON);
+            ConnectCalls.awaitRunning(worker.rest(), OutboxPipeline.CONNECTOR, SOON);
             assertThat(version(software, worker)).isNotEqualTo(former);
             assertThat(settingsUnknownTo(worker, stack, profile)).isEmpty();
         }
@@ -87,7 +88,7 @@ class ConnectorUpgradeIT {
     }
 
     private static String version(Software software, StackWorker worker) {
-        return worker.rest().plugins().stream()
+        return ConnectCalls.plugins(worker.rest()).stream()
                 .filter(plugin -> plugin.className().equals(software.plugin))
                 .map(ConnectorPlugin::version)
                 .findFirst()

@@ -1,5 +1,6 @@
 package io.outboxcdc.it.faults;
 
+import io.outboxcdc.it.fixture.ConnectCalls;
 import io.outboxcdc.it.fixture.DocumentedBlocks;
 import io.outboxcdc.it.fixture.OutboxTable;
 import io.outboxcdc.it.fixture.Shell;
@@ -140,7 +141,8 @@ class FailoverIT {
             address.leadTo(standby.port());
 
             assertThat(trial.finish()).matches(Outcome::hasEachOnceInOrder);
-            assertThat(stack.stack().connect().offsets("outbox").orElseThrow()).doesNotContain("outbox_abandoned");
+            assertThat(ConnectCalls.offsets(stack.stack().connect(), "outbox").orElseThrow())
+                    .doesNotContain("outbox_abandoned");
         }
     }
 
@@ -169,7 +171,7 @@ class FailoverIT {
 
             assertThat(trial.finish()).matches(Outcome::hasEachOnceInOrder);
             stack.awaitQuietOffset();
-            assertThat(stack.stack().connect().offsets("outbox").orElseThrow())
+            assertThat(ConnectCalls.offsets(stack.stack().connect(), "outbox").orElseThrow())
                     .contains("\"outbox_timeline\":2")
                     .doesNotContain("outbox_abandoned");
         }

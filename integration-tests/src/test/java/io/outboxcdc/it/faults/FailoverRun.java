@@ -7,8 +7,8 @@ import io.outboxcdc.demo.run.EventReader;
 import io.outboxcdc.it.fixture.Outboxctl;
 import io.outboxcdc.it.fixture.TestMonitors;
 import io.outboxcdc.monitor.SlotMonitor;
+import io.outboxcdc.pipeline.connect.ReportedState;
 import io.outboxcdc.pipeline.postgres.Sql;
-import io.outboxcdc.stack.ConnectorStatus;
 import io.outboxcdc.stack.OutboxPipeline;
 
 import java.nio.file.Path;
@@ -90,7 +90,7 @@ final class FailoverRun implements AutoCloseable {
                 .atMost(DatabaseCluster.SOON)
                 .pollInterval(Duration.ofMillis(500))
                 .until(() -> {
-                    stack.stack().connect().status(OutboxPipeline.CONNECTOR).ifPresent(ConnectorStatus::throwIfFailed);
+                    stack.stack().connect().status(OutboxPipeline.CONNECTOR).ifPresent(ReportedState::throwIfFailed);
                     return arrived.contains(ids.get(events - 1));
                 });
         return ids;

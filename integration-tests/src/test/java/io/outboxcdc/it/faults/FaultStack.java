@@ -1,6 +1,7 @@
 package io.outboxcdc.it.faults;
 
 import io.outboxcdc.delivery.ledger.Aggregate;
+import io.outboxcdc.it.fixture.ConnectCalls;
 import io.outboxcdc.it.fixture.OutboxTable;
 import io.outboxcdc.it.fixture.SqlDatabase;
 import io.outboxcdc.it.fixture.TestHome;
@@ -177,11 +178,11 @@ final class FaultStack implements SqlDatabase, AutoCloseable {
 
     /** Returns when the new task reads the slot. */
     void restartConnector() {
-        startAnew(() -> stack().connect().restart(OutboxPipeline.CONNECTOR));
+        startAnew(() -> stack().connect().restart(OutboxPipeline.CONNECTOR, false));
     }
 
     private void startAnew(Runnable request) {
-        TestStacks.connectorStart(stack()).by(request, DEPLOYMENT);
+        ConnectCalls.startTask(stack(), request, DEPLOYMENT);
     }
 
     /** Waits until nobody reads the slot, if there is one. */
@@ -196,8 +197,7 @@ final class FaultStack implements SqlDatabase, AutoCloseable {
         execute("SELECT pg_current_xact_id()");
         awaitConfirmed();
         await().atMost(DEPLOYMENT)
-                .until(() -> stack().connect()
-                        .offsets(OutboxPipeline.CONNECTOR)
+                .until(() -> ConnectCalls.offsets(stack().connect(), OutboxPipeline.CONNECTOR)
                         .orElse("")
                         .contains(OffsetKey.QUIET_SINCE.key));
     }

@@ -1,7 +1,7 @@
 package io.outboxcdc.it.faults;
 
 import io.outboxcdc.it.fixture.OutboxTable;
-import io.outboxcdc.stack.ConnectRest;
+import io.outboxcdc.pipeline.connect.ConnectClient;
 import io.outboxcdc.stack.OutboxPipeline;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
@@ -24,7 +24,7 @@ class HoldFailoverIT {
         try (SynchronizedPair cluster = new SynchronizedPair(folder);
                 FailoverRun run = new FailoverRun(cluster, Profile.EXACTLY_ONCE, folder)) {
             FaultStack stack = run.stack();
-            ConnectRest connect = stack.stack().connect();
+            ConnectClient connect = stack.stack().connect();
             new OutboxTable(cluster.address()).dropAllChecks();
             cluster.prepareStandby();
             stack.execute(WRITE.formatted(1, "[]"));

@@ -1,6 +1,7 @@
 package io.outboxcdc.it.faults;
 
 import io.outboxcdc.it.fixture.CommandResult;
+import io.outboxcdc.it.fixture.ConnectCalls;
 import io.outboxcdc.it.fixture.TestHome;
 import io.outboxcdc.it.fixture.TestKafka;
 import io.outboxcdc.stack.LocalStack;
@@ -231,7 +232,8 @@ class KafkaContinuityMatrixIT {
             await().atMost(SOON).until(() -> incident.inKafka().equals(incident.committed()));
             stack.stack().connect().stop("outbox");
             stack.awaitNoReader();
-            assertThat(stack.stack().connect().offsets("outbox").orElseThrow()).contains("INSERT");
+            assertThat(ConnectCalls.offsets(stack.stack().connect(), "outbox").orElseThrow())
+                    .contains("INSERT");
 
             stack.stack().connect().deleteOffsets("outbox");
             FaultStack.killAndStart(stack.postgres());

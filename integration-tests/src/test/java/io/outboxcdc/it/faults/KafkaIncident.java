@@ -6,7 +6,7 @@ import io.outboxcdc.it.fixture.Outboxctl;
 import io.outboxcdc.it.fixture.TestKafka;
 import io.outboxcdc.it.fixture.TestStacks;
 import io.outboxcdc.it.fixture.Topics;
-import io.outboxcdc.stack.ConnectorStatus;
+import io.outboxcdc.pipeline.connect.ReportedState;
 import io.outboxcdc.stack.LocalStack;
 import org.apache.kafka.clients.admin.Admin;
 import org.apache.kafka.clients.consumer.ConsumerRecord;
@@ -121,7 +121,7 @@ record KafkaIncident(LocalStack stack, Profile profile, String connector, Map<St
     String failure() {
         return stack.connect().status(connector).stream()
                 .flatMap(status -> status.tasks().stream())
-                .map(ConnectorStatus.Task::trace)
+                .map(ReportedState.Task::trace)
                 .collect(Collectors.joining());
     }
 

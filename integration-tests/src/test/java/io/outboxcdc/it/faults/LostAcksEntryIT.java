@@ -1,5 +1,6 @@
 package io.outboxcdc.it.faults;
 
+import io.outboxcdc.it.fixture.ConnectCalls;
 import io.outboxcdc.it.fixture.RepairPipeline;
 import io.outboxcdc.it.fixture.TestHome;
 import io.outboxcdc.it.fixture.TestKafka;
@@ -89,9 +90,9 @@ class LostAcksEntryIT {
     /** Returns once only the entry lists the topic. */
     private static void awaitIdle(RepairPipeline own) {
         await().atMost(SOON)
-                .untilAsserted(
-                        () -> assertThat(own.stack.connect().offsets(own.name).orElseThrow())
-                                .containsPattern("\"outbox_acks\":\"\\+\\d*\""));
+                .untilAsserted(() -> assertThat(ConnectCalls.offsets(own.stack.connect(), own.name)
+                                .orElseThrow())
+                        .containsPattern("\"outbox_acks\":\"\\+\\d*\""));
     }
 
     private static int partitionOf(Topics topics, String sourcePartitionKey) {

@@ -3,9 +3,10 @@ package io.outboxcdc.it.faults;
 import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.ObjectMapper;
 import com.fasterxml.jackson.databind.node.ObjectNode;
+import io.outboxcdc.it.fixture.ConnectCalls;
+import io.outboxcdc.pipeline.connect.ConnectClient;
+import io.outboxcdc.pipeline.connect.ReportedState;
 import io.outboxcdc.sql.internal.task.OffsetKey;
-import io.outboxcdc.stack.ConnectRest;
-import io.outboxcdc.stack.ConnectorStatus;
 
 import java.io.IOException;
 import java.sql.Connection;
@@ -46,7 +47,7 @@ final class OffsetCollection {
 
     private final FaultStack stack;
     private final Profile profile;
-    private final ConnectRest connect;
+    private final ConnectClient connect;
     private final Map<OffsetKind, JsonNode> offsets = new EnumMap<>(OffsetKind.class);
 
     OffsetCollection(FaultStack stack, Profile profile) {
@@ -71,7 +72,8 @@ final class OffsetCollection {
             stack.execute("""
                     INSERT INTO outbox_slot (slot_name, publication_name, registered_lsn)
                     SELECT slot_name, 'outbox', lsn FROM pg_create_logical_replication_slot('%s', 'pgoutput')""".formatted(kind.connector()));
-            connect.createStopped(kind.connector(), profile.configuration(kind.settings(Map.of())));
+            connect.createStopped(
+                    kind.connector(), ConnectClient.parse(profile.configuration(kind.settings(Map.of()))));
         }
         for (OffsetKind kind : List.of(FIRST_HEARTBEAT, AFTER_SNAPSHOT)) {
             collect(kind, Map.of(), offset -> offset.has("lsn") && !offset.has("lsn_proc") && !offset.has("snapshot"));
@@ -116,7 +118,8 @@ final class OffsetCollection {
 
     void resume(OffsetKind kind, boolean withOffset) throws IOException {
         if (withOffset && offsets.containsKey(kind)) {
-            connect.setOffsets(
+            ConnectCalls.setOffsets(
+                    connect,
                     kind.connector(),
                     JSON.writeValueAsString(Map.of(
                             "offsets",
@@ -132,7 +135,7 @@ final class OffsetCollection {
     String failure(OffsetKind kind) {
         return connect.status(kind.connector()).stream()
                 .flatMap(status -> status.tasks().stream())
-                .map(ConnectorStatus.Task::trace)
+                .map(ReportedState.Task::trace)
                 .collect(Collectors.joining());
     }
 
@@ -164,6 +167,7 @@ final class OffsetCollection {
     }
 
     private JsonNode stored(OffsetKind kind) throws IOException {
-        return JSON.readTree(connect.offsets(kind.connector()).orElse("[]")).at("/0/offset");
+        return JSON.readTree(ConnectCalls.offsets(connect, kind.connector()).orElse("[]"))
+                .at("/0/offset");
     }
 }

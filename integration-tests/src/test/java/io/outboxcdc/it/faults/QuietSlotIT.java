@@ -1,5 +1,6 @@
 package io.outboxcdc.it.faults;
 
+import io.outboxcdc.it.fixture.ConnectCalls;
 import io.outboxcdc.it.fixture.OutboxTable;
 import io.outboxcdc.it.fixture.Outboxctl;
 import io.outboxcdc.it.fixture.TestStacks;
@@ -107,7 +108,8 @@ class QuietSlotIT extends PipelineTrials {
             FaultStack.write(stack.stack().postgres(), trial, 5);
 
             assertThat(trial.finish()).matches(Outcome::hasEachOnceInOrder);
-            assertThat(stack.stack().connect().offsets(OutboxPipeline.CONNECTOR).orElseThrow())
+            assertThat(ConnectCalls.offsets(stack.stack().connect(), OutboxPipeline.CONNECTOR)
+                            .orElseThrow())
                     .doesNotContain("outbox_abandoned");
         }
     }

@@ -5,7 +5,8 @@ import com.fasterxml.jackson.databind.ObjectMapper;
 import com.fasterxml.jackson.databind.node.ObjectNode;
 import io.outboxcdc.delivery.ledger.Aggregate;
 import io.outboxcdc.demo.run.EventReader;
-import io.outboxcdc.stack.ConnectRest;
+import io.outboxcdc.it.fixture.ConnectCalls;
+import io.outboxcdc.pipeline.connect.ConnectClient;
 import io.outboxcdc.stack.OutboxPipeline;
 import org.assertj.core.api.SoftAssertions;
 import org.junit.jupiter.api.Tag;
@@ -66,9 +67,10 @@ class RestartPositionsIT extends PipelineTrials {
             FaultStack.write(stack.stack().postgres(), trial, 25);
             connect().resume(OutboxPipeline.CONNECTOR);
             await().atMost(SOON)
-                    .until(() -> connect().offsets(OutboxPipeline.CONNECTOR).isPresent());
+                    .until(() -> ConnectCalls.offsets(connect(), OutboxPipeline.CONNECTOR)
+                            .isPresent());
             trial.hurt(this::stop);
-            assertThat(connect().offsets(OutboxPipeline.CONNECTOR).orElseThrow())
+            assertThat(ConnectCalls.offsets(connect(), OutboxPipeline.CONNECTOR).orElseThrow())
                     .doesNotContain("lsn_proc");
             stack.execute("ALTER SYSTEM RESET synchronized_standby_slots");
             stack.execute("SELECT pg_reload_conf()");
@@ -152,8 +154,8 @@ class RestartPositionsIT extends PipelineTrials {
         stack.put(Map.of("heartbeat.interval.ms", "0"));
         connect().resume(OutboxPipeline.CONNECTOR);
         await().atMost(SOON).untilAsserted(() -> {
-            ObjectNode stored = JSON.readTree(
-                            connect().offsets(OutboxPipeline.CONNECTOR).orElse("[{}]"))
+            ObjectNode stored = JSON.readTree(ConnectCalls.offsets(connect(), OutboxPipeline.CONNECTOR)
+                            .orElse("[{}]"))
                     .get(0)
                     .withObjectProperty("offset");
             stored.remove(List.of(
@@ -181,7 +183,8 @@ class RestartPositionsIT extends PipelineTrials {
         stack.execute("SELECT pg_drop_replication_slot('outbox')");
         stack.execute("SELECT pg_copy_logical_replication_slot('before', 'outbox')");
         Map<String, Object> stored = Map.of("partition", Map.of("server", "outbox"), "offset", place.offset());
-        connect().setOffsets(OutboxPipeline.CONNECTOR, JSON.writeValueAsString(Map.of("offsets", List.of(stored))));
+        ConnectCalls.setOffsets(
+                connect(), OutboxPipeline.CONNECTOR, JSON.writeValueAsString(Map.of("offsets", List.of(stored))));
     }
 
     private List<StreamPlace> write() throws SQLException, IOException {
@@ -255,7 +258,7 @@ class RestartPositionsIT extends PipelineTrials {
         stack.awaitNoReader();
     }
 
-    private ConnectRest connect() {
+    private ConnectClient connect() {
         return stack.stack().connect();
     }
 }

@@ -1,5 +1,6 @@
 package io.outboxcdc.it.faults;
 
+import io.outboxcdc.it.fixture.ConnectCalls;
 import io.outboxcdc.it.sql.fixture.BaseBackup;
 import io.outboxcdc.it.sql.fixture.PostgresVersion;
 import io.outboxcdc.it.sql.fixture.TestServer;
@@ -93,8 +94,8 @@ class RestoreIT {
     }
 
     private static long storedPosition(FaultStack stack) {
-        String offsets =
-                stack.stack().connect().offsets(OutboxPipeline.CONNECTOR).orElseThrow();
+        String offsets = ConnectCalls.offsets(stack.stack().connect(), OutboxPipeline.CONNECTOR)
+                .orElseThrow();
         Matcher position = Pattern.compile("\"lsn\":(\\d+)").matcher(offsets);
         assertThat(position.find()).as(offsets).isTrue();
         return Long.parseLong(position.group(1));

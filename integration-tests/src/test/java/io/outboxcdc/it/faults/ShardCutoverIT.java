@@ -5,8 +5,8 @@ import io.outboxcdc.it.fixture.Outboxctl;
 import io.outboxcdc.it.fixture.PrintedAdvice;
 import io.outboxcdc.it.fixture.TestHome;
 import io.outboxcdc.it.fixture.TestStacks;
+import io.outboxcdc.pipeline.connect.ConnectClient;
 import io.outboxcdc.sql.SqlScripts;
-import io.outboxcdc.stack.ConnectRest;
 import org.junit.jupiter.api.Test;
 
 import java.nio.file.Files;
@@ -158,7 +158,7 @@ class ShardCutoverIT extends PipelineTrials {
                         .find());
     }
 
-    private ConnectRest connect() {
+    private ConnectClient connect() {
         return stack.stack().connect();
     }
 }

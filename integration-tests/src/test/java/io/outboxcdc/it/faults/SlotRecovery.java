@@ -1,7 +1,7 @@
 package io.outboxcdc.it.faults;
 
 import io.outboxcdc.it.fixture.Shell;
-import io.outboxcdc.stack.ConnectRest;
+import io.outboxcdc.pipeline.connect.ConnectClient;
 import io.outboxcdc.stack.OutboxPipeline;
 
 import java.sql.SQLException;
@@ -25,7 +25,7 @@ final class SlotRecovery {
 
     /** Makes the slot anew while writers go on, and sends again what Kafka lacks since a time of the server. */
     static void perform(FaultStack stack, String since) throws Exception {
-        ConnectRest connect = stack.stack().connect();
+        ConnectClient connect = stack.stack().connect();
         connect.stop(OutboxPipeline.CONNECTOR);
         stack.awaitNoReader();
         connect.deleteOffsets(OutboxPipeline.CONNECTOR);

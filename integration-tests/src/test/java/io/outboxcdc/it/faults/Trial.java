@@ -8,8 +8,8 @@ import io.outboxcdc.demo.run.EventReader;
 import io.outboxcdc.it.fixture.TestHome;
 import io.outboxcdc.pipeline.connect.ConnectClient;
 import io.outboxcdc.pipeline.connect.ConnectRestException;
+import io.outboxcdc.pipeline.connect.ReportedState;
 import io.outboxcdc.pipeline.connect.reader.ConnectReader;
-import io.outboxcdc.stack.ConnectorStatus;
 import io.outboxcdc.stack.LocalStack;
 import io.outboxcdc.stack.OutboxPipeline;
 import io.outboxcdc.stack.StackProcess;
@@ -255,7 +255,7 @@ final class Trial implements AutoCloseable {
         Optional<StackWorker> worker = stack.workers().stream()
                 .filter(each -> each.process().isAlive() && each.rest().isReady())
                 .findFirst();
-        Optional<ConnectorStatus> status = worker.flatMap(ready -> ready.rest().status(OutboxPipeline.CONNECTOR));
+        Optional<ReportedState> status = worker.flatMap(ready -> ready.rest().status(OutboxPipeline.CONNECTOR));
         if (status.isPresent() && status.get().hasFailed()) {
             System.out.println(name + ": " + status.get().tasks());
             nextLook = System.nanoTime() + BETWEEN_RESTARTS.toNanos();

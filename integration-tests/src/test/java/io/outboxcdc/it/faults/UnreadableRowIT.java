@@ -4,8 +4,8 @@ import io.outboxcdc.it.fixture.ConnectorVariant;
 import io.outboxcdc.it.fixture.OutboxTable;
 import io.outboxcdc.it.sql.fixture.PostgresVersion;
 import io.outboxcdc.it.sql.fixture.TestServer;
+import io.outboxcdc.pipeline.connect.ReportedState;
 import io.outboxcdc.pipeline.connect.TaskFailure;
-import io.outboxcdc.stack.ConnectorStatus;
 import io.outboxcdc.stack.OutboxPipeline;
 import io.outboxcdc.stack.PostgresAddress;
 import org.junit.jupiter.api.Tag;
@@ -34,13 +34,13 @@ class UnreadableRowIT {
                 new OutboxTable(legacy).dropAllChecks();
 
                 recoverFrom(stack, "convert_from('\\xfc', 'SQL_ASCII')", () -> {
-                    ConnectorStatus status = await().atMost(SOON)
+                    ReportedState status = await().atMost(SOON)
                             .until(
                                     () -> stack.stack()
                                             .connect()
                                             .status(OutboxPipeline.CONNECTOR)
                                             .orElseThrow(),
-                                    ConnectorStatus::hasFailed);
+                                    ReportedState::hasFailed);
                     TaskFailure failure =
                             TaskFailure.of(status.tasks().get(0).trace()).orElseThrow();
                     assertThat(failure.cause()).contains("22021", "0xfc", "LSN", "#an-unreadable-row");

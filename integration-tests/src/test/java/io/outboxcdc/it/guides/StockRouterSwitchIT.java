@@ -5,7 +5,7 @@ import io.outboxcdc.it.fixture.OutboxTable;
 import io.outboxcdc.it.fixture.SharedPipeline;
 import io.outboxcdc.it.fixture.Topics;
 import io.outboxcdc.it.fixture.WorkerMetrics;
-import io.outboxcdc.stack.ConnectRest;
+import io.outboxcdc.pipeline.connect.ConnectClient;
 import org.apache.kafka.clients.consumer.ConsumerRecord;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
@@ -64,7 +64,7 @@ class StockRouterSwitchIT {
                 Topics topics = new Topics(pipeline.stack().bootstrapServers());
                 WorkerMetrics metrics = WorkerMetrics.of(pipeline.stack().connectProcess())) {
             OutboxTable database = new OutboxTable(pipeline.stack().postgres());
-            ConnectRest connect = pipeline.stack().connect();
+            ConnectClient connect = pipeline.stack().connect();
             STOCK.createTable(database, "jsonb");
             STOCK.deploy(connect);
             List<UUID> ids = new CopyOnWriteArrayList<>();

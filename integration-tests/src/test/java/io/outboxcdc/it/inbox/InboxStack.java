@@ -1,6 +1,7 @@
 package io.outboxcdc.it.inbox;
 
 import com.zaxxer.hikari.HikariDataSource;
+import io.outboxcdc.it.fixture.ConnectCalls;
 import io.outboxcdc.it.fixture.SharedPipeline;
 import io.outboxcdc.it.fixture.SqlDatabase;
 import io.outboxcdc.stack.LocalStack;
@@ -92,7 +93,7 @@ final class InboxStack implements SqlDatabase, AutoCloseable {
 
     /** Fails when the connector has: Connect does not start its task again, and nobody need wait for events. */
     void awaitConnector(Duration atMost) {
-        parts().connect().awaitRunning(OutboxPipeline.CONNECTOR, atMost);
+        ConnectCalls.awaitRunning(parts().connect(), OutboxPipeline.CONNECTOR, atMost);
     }
 
     Admin admin() {

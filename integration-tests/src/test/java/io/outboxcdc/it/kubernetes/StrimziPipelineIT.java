@@ -134,8 +134,12 @@ class StrimziPipelineIT {
             try (LoggedProcess recovery = pods.startMonitor()) {
                 recovery.awaitOutput("Waiting for open transactions");
                 operator.reconcile();
-                recovery.awaitUntil(() ->
-                        stack.connect().status("billing").orElseThrow().state().equals("RUNNING"));
+                recovery.awaitUntil(() -> stack.connect()
+                        .status("billing")
+                        .orElseThrow()
+                        .connector()
+                        .name()
+                        .equals("RUNNING"));
                 statement.execute("COMMIT");
                 recovery.awaitOutput("RECOVERED");
                 assertThat(recovery.log()).doesNotContain("RETRYING");

@@ -1,6 +1,7 @@
 package io.outboxcdc.it.monitor;
 
 import io.outboxcdc.it.fixture.CommandResult;
+import io.outboxcdc.it.fixture.ConnectCalls;
 import io.outboxcdc.it.fixture.ConnectorVariant;
 import io.outboxcdc.it.fixture.MonitorProcess;
 import io.outboxcdc.it.fixture.OutboxRow;
@@ -111,7 +112,7 @@ class FollowedAdviceIT {
     @Order(3)
     void stoppingUnderWritesReportsNoSkippedEvents() throws Exception {
         for (int round = 0; round < 8; round++) {
-            stack.connect().awaitRunning(CONNECTOR, SOON);
+            ConnectCalls.awaitRunning(stack.connect(), CONNECTOR, SOON);
             outbox.awaitConfirmed(SOON);
             CompletableFuture<Void> stop = CompletableFuture.runAsync(
                     () -> stack.connect().stop(CONNECTOR),

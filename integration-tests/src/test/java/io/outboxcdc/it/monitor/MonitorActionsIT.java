@@ -13,6 +13,8 @@ import io.outboxcdc.it.fixture.TestStacks;
 import io.outboxcdc.it.fixture.Topics;
 import io.outboxcdc.it.fixture.WatchedPipeline;
 import io.outboxcdc.pipeline.Reading;
+import io.outboxcdc.pipeline.connect.ReportedState;
+import io.outboxcdc.pipeline.connect.RunState;
 import io.outboxcdc.pipeline.connect.reader.ConnectorFacts;
 import io.outboxcdc.stack.LocalStack;
 import io.outboxcdc.stack.OutboxPipeline;
@@ -282,7 +284,12 @@ class MonitorActionsIT {
         Map<String, String> config =
                 Map.of("transforms", "outbox", "transforms.outbox.type", "io.outboxcdc.router.OutboxRouter");
         List<ConnectorFacts> connectors = Stream.of("shop", "stock")
-                .map(name -> new ConnectorFacts(name, "", "RUNNING", List.of(), config, Reading.unknown("not asked")))
+                .map(name -> new ConnectorFacts(
+                        name,
+                        "",
+                        new ReportedState(name, RunState.RUNNING, "", List.of()),
+                        config,
+                        Reading.unknown("not asked")))
                 .toList();
 
         try (KafkaReader reader = new KafkaReader(

@@ -3,6 +3,7 @@ package io.outboxcdc.it.monitor;
 import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.node.ObjectNode;
 import io.outboxcdc.health.alert.AlertRule;
+import io.outboxcdc.it.fixture.ConnectCalls;
 import io.outboxcdc.it.fixture.ConnectorVariant;
 import io.outboxcdc.it.fixture.OutboxRow;
 import io.outboxcdc.it.fixture.WatchedPipeline;
@@ -218,7 +219,7 @@ class SlotMonitorIT {
             awaitTold("firing OutboxReaderMissing");
         } finally {
             watched.execute("ALTER ROLE outbox_cdc CONNECTION LIMIT -1");
-            watched.connect().restart(OutboxPipeline.CONNECTOR);
+            watched.connect().restart(OutboxPipeline.CONNECTOR, false);
         }
     }
 
@@ -291,7 +292,7 @@ class SlotMonitorIT {
         }
         assertThat(watched.told()).doesNotContain("firing OutboxReaderMissing");
         assertThat(watched.everythingTold()).doesNotContain("Get the connector running");
-        watched.connect().restart(OutboxPipeline.CONNECTOR);
+        watched.connect().restart(OutboxPipeline.CONNECTOR, false);
     }
 
     private static void withoutBroker(Runnable end, Runnable begin) throws SQLException {
@@ -529,7 +530,7 @@ class SlotMonitorIT {
             await().atMost(SOON).until(() -> watched.one("SELECT owes_events FROM outbox_slot"), "t"::equals);
 
             String far = watched.one("SELECT (pg_current_wal_lsn() - '0/0' + 1000000000)::bigint::text");
-            watched.connect().setOffsets(OutboxPipeline.CONNECTOR, """
+            ConnectCalls.setOffsets(watched.connect(), OutboxPipeline.CONNECTOR, """
                     {"offsets": [{"partition": {"server": "outbox"}, "offset": {"lsn": %1$s, "lsn_proc": %1$s,
                      "lsn_commit": %1$s, "ts_usec": 1, "txId": 1}}]}""".formatted(far));
             isSeenAtOnce(() -> true, "OFFSET_AHEAD", "and the server's WAL ends at");

@@ -3,8 +3,8 @@ package io.outboxcdc.it.monitor;
 import io.outboxcdc.it.fixture.ConnectorVariant;
 import io.outboxcdc.it.fixture.TestHome;
 import io.outboxcdc.it.fixture.TestStacks;
+import io.outboxcdc.pipeline.connect.ConnectClient;
 import io.outboxcdc.pipeline.postgres.Sql;
-import io.outboxcdc.stack.ConnectRest;
 import io.outboxcdc.stack.OutboxPipeline;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.io.TempDir;
@@ -46,7 +46,7 @@ class SlotTraceIT {
                 Connection writer = slots.database("crm").connect();
                 Connection batch = slots.database("reports").connect();
                 Connection report = slots.database("reports").connect()) {
-            ConnectRest connect = pipeline.stack().connect();
+            ConnectClient connect = pipeline.stack().connect();
             connect.put(
                     "outbox", ConnectorVariant.json(ConnectorVariant.shipped("outbox-connector-at-least-once.json")));
             slots.startDebezium(

@@ -1,9 +1,10 @@
 package io.outboxcdc.it.platforms;
 
+import io.outboxcdc.it.fixture.ConnectCalls;
 import io.outboxcdc.it.fixture.ConnectorVariant;
 import io.outboxcdc.it.fixture.RequiresProgram;
 import io.outboxcdc.it.platforms.MySqlServer.Flavor;
-import io.outboxcdc.stack.ConnectRest;
+import io.outboxcdc.pipeline.connect.ConnectClient;
 import io.outboxcdc.stack.JvmProfile;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.io.TempDir;
@@ -27,7 +28,7 @@ import static org.awaitility.Awaitility.await;
 class MySqlBacklogIT {
 
     private MySqlPipeline pipeline;
-    private ConnectRest connect;
+    private ConnectClient connect;
     private int rows;
 
     @ParameterizedTest
@@ -103,9 +104,10 @@ class MySqlBacklogIT {
         configure("producer.override.buffer.memory", "65536");
         connect.resume("outbox");
         await().atMost(Duration.ofMinutes(1))
-                .until(() -> connect.offsets("outbox").orElseThrow().contains("outbox_unread_seq"));
+                .until(() ->
+                        ConnectCalls.offsets(connect, "outbox").orElseThrow().contains("outbox_unread_seq"));
         connect.stop("outbox");
-        assertThat(connect.offsets("outbox").orElseThrow()).contains("outbox_unread_seq");
+        assertThat(ConnectCalls.offsets(connect, "outbox").orElseThrow()).contains("outbox_unread_seq");
         configure("producer.override.batch.size", "16384");
         whileStopped(rows(1));
     }

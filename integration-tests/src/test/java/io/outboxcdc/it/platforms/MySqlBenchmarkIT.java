@@ -4,7 +4,7 @@ import io.outboxcdc.it.fixture.ConnectorVariant;
 import io.outboxcdc.it.fixture.RequiresProgram;
 import io.outboxcdc.it.fixture.TestStacks;
 import io.outboxcdc.it.platforms.MySqlServer.Flavor;
-import io.outboxcdc.stack.ConnectRest;
+import io.outboxcdc.pipeline.connect.ConnectClient;
 import io.outboxcdc.stack.JvmProfile;
 import org.apache.kafka.clients.admin.Admin;
 import org.apache.kafka.clients.admin.OffsetSpec;
@@ -39,7 +39,7 @@ class MySqlBenchmarkIT {
     void drain(@TempDir Path folder) throws Exception {
         try (MySqlPipeline pipeline = new MySqlPipeline(Flavor.MARIADB, folder)) {
             pipeline.start(JvmProfile.THROUGHPUT);
-            ConnectRest connect = pipeline.stack().connect();
+            ConnectClient connect = pipeline.stack().connect();
             pipeline.server.sql("SET GLOBAL sync_binlog = 0, innodb_flush_log_at_trx_commit = 0;" + insert(-1, 0));
             ROUTERS.forEach(router -> connect.put(router, settings(pipeline, router)));
             ROUTERS.forEach(router -> pipeline.awaitIds(router, 1));
@@ -65,7 +65,7 @@ class MySqlBenchmarkIT {
     }
 
     /** From the first to the last record in Kafka. */
-    private static double rate(ConnectRest connect, Admin admin, String router) throws Exception {
+    private static double rate(ConnectClient connect, Admin admin, String router) throws Exception {
         TopicPartition partition = new TopicPartition(router, 0);
         Callable<Long> end = () -> admin.listOffsets(Map.of(partition, OffsetSpec.latest()))
                 .partitionResult(partition)
@@ -84,7 +84,7 @@ class MySqlBenchmarkIT {
         return (last - first) / seconds;
     }
 
-    private static void awaitStopped(ConnectRest connect, String router) {
+    private static void awaitStopped(ConnectClient connect, String router) {
         await().atMost(Duration.ofMinutes(1))
                 .until(() -> connect.status(router).orElseThrow().tasks().isEmpty());
     }

@@ -7,7 +7,7 @@ import io.outboxcdc.it.fixture.TestKafka;
 import io.outboxcdc.it.fixture.TestStacks;
 import io.outboxcdc.it.platforms.MySqlPipeline.Message;
 import io.outboxcdc.it.platforms.MySqlServer.Flavor;
-import io.outboxcdc.stack.ConnectRest;
+import io.outboxcdc.pipeline.connect.ConnectClient;
 import io.outboxcdc.stack.JvmProfile;
 import io.outboxcdc.stack.StackProcess;
 import org.junit.jupiter.api.Tag;
@@ -90,10 +90,10 @@ class MySqlFaultsIT {
     }
 
     private static void assertOrderOnceTheLimitIsRaised(MySqlPipeline pipeline) throws Exception {
-        ConnectRest connect = pipeline.stack().connect();
+        ConnectClient connect = pipeline.stack().connect();
         assertThat(FailedTask.awaitCause(connect, "outbox")).contains("RecordTooLargeException");
         TestKafka.of(pipeline.stack()).configure(EVENTS, "max.message.bytes", "1000000");
-        connect.restart("outbox");
+        connect.restart("outbox", false);
         await().atMost(TestStacks.SOON)
                 .until(() -> connect.status("outbox").orElseThrow().isRunning());
 
@@ -146,10 +146,15 @@ class MySqlFaultsIT {
 
     /** The transaction overfills the connector's queue, and the blocked binlog client then considers its connection lost. */
     private static void pauseWithinATransaction(MySqlPipeline pipeline, int from, int to) throws Exception {
-        ConnectRest connect = pipeline.stack().connect();
+        ConnectClient connect = pipeline.stack().connect();
         connect.pause("outbox");
-        await().until(() ->
-                connect.status("outbox").orElseThrow().tasks().get(0).state().equals("PAUSED"));
+        await().until(() -> connect.status("outbox")
+                .orElseThrow()
+                .tasks()
+                .get(0)
+                .state()
+                .name()
+                .equals("PAUSED"));
         Path log = pipeline.stack().connectProcess().log();
         int logged = Files.readString(log).length();
 
@@ -162,7 +167,7 @@ class MySqlFaultsIT {
     }
 
     private static void recoversFromAPurge(MySqlPipeline pipeline, int from) throws Exception {
-        ConnectRest connect = pipeline.stack().connect();
+        ConnectClient connect = pipeline.stack().connect();
         connect.stop("outbox");
         // The restart ends the server's thread for the connector, which would keep its file from being purged.
         pipeline.server.close();

@@ -5,8 +5,8 @@ import io.outboxcdc.it.fixture.RequiresProgram;
 import io.outboxcdc.it.fixture.TestKafka;
 import io.outboxcdc.it.platforms.MySqlPipeline.Message;
 import io.outboxcdc.it.platforms.MySqlServer.Flavor;
-import io.outboxcdc.stack.ConnectRest;
-import io.outboxcdc.stack.ConnectorStatus;
+import io.outboxcdc.pipeline.connect.ConnectClient;
+import io.outboxcdc.pipeline.connect.ReportedState;
 import io.outboxcdc.stack.JvmProfile;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.io.TempDir;
@@ -31,7 +31,7 @@ import static org.awaitility.Awaitility.await;
 class MySqlGapsIT {
 
     private MySqlPipeline pipeline;
-    private ConnectRest connect;
+    private ConnectClient connect;
     private int rows;
 
     @ParameterizedTest
@@ -174,9 +174,9 @@ class MySqlGapsIT {
     }
 
     private void awaitFailure(String cause) {
-        ConnectorStatus status = await(cause)
+        ReportedState status = await(cause)
                 .atMost(Duration.ofSeconds(45))
-                .until(() -> connect.status("outbox").orElseThrow(), ConnectorStatus::hasFailed);
+                .until(() -> connect.status("outbox").orElseThrow(), ReportedState::hasFailed);
         assertThat(status.tasks().get(0).trace()).contains(cause);
     }
 

@@ -7,7 +7,7 @@ import io.outboxcdc.it.fixture.ReleasedBuild;
 import io.outboxcdc.it.fixture.Releases;
 import io.outboxcdc.it.fixture.TestHome;
 import io.outboxcdc.it.fixture.Topics;
-import io.outboxcdc.stack.ConnectorStatus;
+import io.outboxcdc.pipeline.connect.ReportedState;
 import io.outboxcdc.stack.JvmProfile;
 import io.outboxcdc.stack.LocalStack;
 import io.outboxcdc.stack.StartupProgress;
@@ -176,7 +176,7 @@ public final class MySqlPipeline implements AutoCloseable {
                 .atMost(Duration.ofSeconds(90))
                 .until(
                         () -> {
-                            stack.connect().status("outbox").ifPresent(ConnectorStatus::throwIfFailed);
+                            stack.connect().status("outbox").ifPresent(ReportedState::throwIfFailed);
                             return read(topic).stream()
                                     .map(Message::id)
                                     .distinct()

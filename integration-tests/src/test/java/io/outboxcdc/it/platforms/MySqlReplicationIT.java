@@ -2,8 +2,8 @@ package io.outboxcdc.it.platforms;
 
 import io.outboxcdc.it.fixture.RequiresProgram;
 import io.outboxcdc.it.platforms.MySqlServer.Flavor;
-import io.outboxcdc.stack.ConnectRest;
-import io.outboxcdc.stack.ConnectorStatus;
+import io.outboxcdc.pipeline.connect.ConnectClient;
+import io.outboxcdc.pipeline.connect.ReportedState;
 import io.outboxcdc.stack.JvmProfile;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
@@ -41,7 +41,7 @@ class MySqlReplicationIT {
             pipeline.settings.putAll(Map.of("heartbeat.interval.ms", "500", "connect.keep.alive.interval.ms", "4000"));
             filter(pipeline, MySqlServer.DATABASE);
             pipeline.deploy();
-            ConnectRest connect = pipeline.stack().connect();
+            ConnectClient connect = pipeline.stack().connect();
 
             // Long enough for several comparisons.
             await().during(Duration.ofSeconds(12)).atMost(Duration.ofMinutes(1)).until(() -> {
@@ -54,8 +54,8 @@ class MySqlReplicationIT {
             filter(pipeline, "");
             source.sql("ALTER TABLE outbox AUTO_INCREMENT = 5000;" + insert(5000, 5001));
 
-            ConnectorStatus status = await().atMost(Duration.ofSeconds(45))
-                    .until(() -> connect.status("outbox").orElseThrow(), ConnectorStatus::hasFailed);
+            ReportedState status = await().atMost(Duration.ofSeconds(45))
+                    .until(() -> connect.status("outbox").orElseThrow(), ReportedState::hasFailed);
             assertThat(status.tasks().get(0).trace()).contains("seq 5000 ", "log_slave_updates=ON");
 
             // Without the filter it does not start, because a row that is deleted at once would go unnoticed.

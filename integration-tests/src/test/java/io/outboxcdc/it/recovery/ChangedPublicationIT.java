@@ -1,6 +1,7 @@
 package io.outboxcdc.it.recovery;
 
 import com.fasterxml.jackson.databind.JsonNode;
+import io.outboxcdc.it.fixture.ConnectCalls;
 import io.outboxcdc.it.fixture.ConnectorVariant;
 import io.outboxcdc.it.fixture.OperatedPipeline;
 import io.outboxcdc.it.fixture.Outboxctl;
@@ -52,7 +53,7 @@ class ChangedPublicationIT extends OperatedPipeline {
         outbox.execute("SELECT pg_create_logical_replication_slot('own', 'pgoutput')");
         connect().put(SHIPPED, ConnectorVariant.json(ConnectorVariant.shipped("outbox-connector.json")));
         ConnectorVariant.named(OWN).with("recovery.rows.kept", "true").deploy(connect());
-        List.of(OWN, SHIPPED).forEach(name -> connect().awaitRunning(name, SOON));
+        List.of(OWN, SHIPPED).forEach(name -> ConnectCalls.awaitRunning(connect(), name, SOON));
     }
 
     /** A recovery's verdict covers the whole table, including the duplicates that another test has caused. */

@@ -2,6 +2,7 @@ package io.outboxcdc.it.recovery;
 
 import com.fasterxml.jackson.databind.JsonNode;
 import io.outboxcdc.it.fixture.CommandResult;
+import io.outboxcdc.it.fixture.ConnectCalls;
 import io.outboxcdc.it.fixture.ConnectorVariant;
 import io.outboxcdc.it.fixture.OperatedPipeline;
 import io.outboxcdc.it.fixture.Outboxctl;
@@ -90,7 +91,7 @@ class ExcludedRowsIT extends OperatedPipeline {
                 "publication.name", "neighbour",
                 "table.include.list", "public.purchases"));
         connect().put("neighbour", ConnectorVariant.json(stock));
-        List.of(OWN, SHIPPED, "neighbour").forEach(name -> connect().awaitRunning(name, SOON));
+        List.of(OWN, SHIPPED, "neighbour").forEach(name -> ConnectCalls.awaitRunning(connect(), name, SOON));
         startMonitor();
     }
 

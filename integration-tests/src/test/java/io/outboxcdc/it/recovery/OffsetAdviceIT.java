@@ -3,6 +3,7 @@ package io.outboxcdc.it.recovery;
 import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.node.ObjectNode;
 import io.outboxcdc.it.fixture.CommandResult;
+import io.outboxcdc.it.fixture.ConnectCalls;
 import io.outboxcdc.it.fixture.ConnectorVariant;
 import io.outboxcdc.it.fixture.OperatedPipeline;
 import io.outboxcdc.it.fixture.Outboxctl;
@@ -141,9 +142,10 @@ class OffsetAdviceIT extends OperatedPipeline {
     void theRecoveryForAnOffsetOfAnotherServerLosesNothing() throws Exception {
         startAndStop();
         write();
-        JsonNode offsets = JSON.readTree(connect().offsets(name).orElseThrow());
+        JsonNode offsets = JSON.readTree(ConnectCalls.offsets(connect(), name).orElseThrow());
         String system = outbox.text("SELECT system_identifier FROM pg_control_system()");
-        connect().setOffsets(name, "{\"offsets\": " + offsets.toString().replace(system, "7000") + "}");
+        ConnectCalls.setOffsets(
+                connect(), name, "{\"offsets\": " + offsets.toString().replace(system, "7000") + "}");
         connect().resume(name);
         await().atMost(SOON)
                 .untilAsserted(
@@ -184,11 +186,11 @@ class OffsetAdviceIT extends OperatedPipeline {
     private void moveOffset(long bytes) throws Exception {
         long position = Lsn.parse(outbox.walPosition()).position() + bytes;
         outbox.execute("CREATE TEMPORARY TABLE later ()");
-        JsonNode offsets = JSON.readTree(connect().offsets(name).orElseThrow());
+        JsonNode offsets = JSON.readTree(ConnectCalls.offsets(connect(), name).orElseThrow());
         ObjectNode offset = (ObjectNode) offsets.path(0).path("offset");
         List.of("lsn", "lsn_proc", "lsn_commit").forEach(key -> offset.put(key, position));
         offset.put("ts_usec", 0);
-        connect().setOffsets(name, "{\"offsets\": " + offsets + "}");
+        ConnectCalls.setOffsets(connect(), name, "{\"offsets\": " + offsets + "}");
     }
 
     private CommandResult deploy(String... options) throws Exception {

@@ -1,11 +1,12 @@
 package io.outboxcdc.it.recovery;
 
+import io.outboxcdc.it.fixture.ConnectCalls;
 import io.outboxcdc.it.fixture.OutboxTable;
 import io.outboxcdc.it.fixture.RepairPipeline;
 import io.outboxcdc.it.fixture.RepairPipeline.Layout;
 import io.outboxcdc.it.fixture.SequencedEvents;
+import io.outboxcdc.pipeline.connect.ConnectClient;
 import io.outboxcdc.pipeline.model.Shard;
-import io.outboxcdc.stack.ConnectRest;
 import io.outboxcdc.stack.LocalStack;
 
 import java.io.IOException;
@@ -37,7 +38,7 @@ final class Outage implements AutoCloseable {
     final RepairPipeline pipeline;
     final OutboxTable database;
     final SequencedEvents events;
-    final ConnectRest connect;
+    final ConnectClient connect;
 
     Outage(LocalStack stack, String name, Layout layout, Map<String, String> settings) throws Exception {
         pipeline = new RepairPipeline(stack, name, layout, settings);
@@ -88,7 +89,9 @@ final class Outage implements AutoCloseable {
     private void awaitGate() {
         await().atMost(RepairPipeline.SOON).until(() -> {
             pipeline.assertNoTaskFailed();
-            return connect.offsets(pipeline.name).orElse("").contains("\"outbox_list_published\":" + BEFORE_GATE);
+            return ConnectCalls.offsets(connect, pipeline.name)
+                    .orElse("")
+                    .contains("\"outbox_list_published\":" + BEFORE_GATE);
         });
     }
 

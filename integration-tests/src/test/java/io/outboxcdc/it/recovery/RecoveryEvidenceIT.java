@@ -1,6 +1,7 @@
 package io.outboxcdc.it.recovery;
 
 import io.outboxcdc.it.fixture.CommandResult;
+import io.outboxcdc.it.fixture.ConnectCalls;
 import io.outboxcdc.it.fixture.ExpiredRecords;
 import io.outboxcdc.it.fixture.OutboxTable;
 import io.outboxcdc.it.fixture.Outboxctl;
@@ -244,7 +245,9 @@ class RecoveryEvidenceIT {
                 String output = run(address, 0, "slot recover --yes");
 
                 assertThat(output.contains("PASSED 10")).isEqualTo(!lagging);
-                assertThat(stack.connect().offsets(name).orElseThrow().contains("outbox_abandoned_from"))
+                assertThat(ConnectCalls.offsets(stack.connect(), name)
+                                .orElseThrow()
+                                .contains("outbox_abandoned_from"))
                         .isEqualTo(lagging);
                 assertThat(topics.records(name + ".event.order")).hasSize(30);
                 stack.connect().delete(name);

@@ -82,7 +82,8 @@ class RecoveryOfOtherTablesIT extends WatchedRecovery {
                             .connect()
                             .status(NAME)
                             .orElseThrow()
-                            .state()
+                            .connector()
+                            .name()
                             .equals("RUNNING"));
         }
 

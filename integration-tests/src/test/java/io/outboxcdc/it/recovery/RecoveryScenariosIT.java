@@ -11,7 +11,7 @@ import io.outboxcdc.it.fixture.TestHome;
 import io.outboxcdc.it.fixture.TestKafka;
 import io.outboxcdc.it.fixture.TestStacks;
 import io.outboxcdc.it.fixture.Topics;
-import io.outboxcdc.stack.ConnectRest;
+import io.outboxcdc.pipeline.connect.ConnectClient;
 import io.outboxcdc.stack.OutboxPipeline;
 import io.outboxcdc.stack.PostgresAddress;
 import org.apache.kafka.clients.consumer.ConsumerRecord;
@@ -53,7 +53,7 @@ class RecoveryScenariosIT {
 
     private final List<Outboxctl> services = new ArrayList<>();
     private OutboxPipeline pipeline;
-    private ConnectRest connect;
+    private ConnectClient connect;
     private OutboxTable outbox;
     private Topics topics;
 

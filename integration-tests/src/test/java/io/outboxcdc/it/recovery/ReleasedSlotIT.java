@@ -48,6 +48,7 @@ class ReleasedSlotIT extends WatchedRecovery {
                             .tasks()
                             .get(0)
                             .state()
+                            .name()
                             .equals("PAUSED"));
             events.write(20);
             assertThat(outbox.slotIsRead(NAME)).isTrue();

@@ -1,6 +1,7 @@
 package io.outboxcdc.it.recovery;
 
 import io.outboxcdc.it.fixture.CommandResult;
+import io.outboxcdc.it.fixture.ConnectCalls;
 import io.outboxcdc.it.fixture.OnSharedPipeline;
 import io.outboxcdc.it.fixture.OutboxRow;
 import io.outboxcdc.it.fixture.Outboxctl;
@@ -45,7 +46,7 @@ class SlotCommandsIT extends OnSharedPipeline {
     @BeforeEach
     void isRunning() throws Exception {
         connect().resume(OutboxPipeline.CONNECTOR);
-        connect().awaitRunning(OutboxPipeline.CONNECTOR, SOON);
+        ConnectCalls.awaitRunning(connect(), OutboxPipeline.CONNECTOR, SOON);
         // What the test before has sent is no loss of this one.
         outbox.awaitConfirmed(SOON);
     }

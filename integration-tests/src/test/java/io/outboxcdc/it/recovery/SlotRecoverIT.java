@@ -154,7 +154,8 @@ class SlotRecoverIT extends OperatedPipeline {
                             .connect()
                             .status(NAME)
                             .orElseThrow()
-                            .state()
+                            .connector()
+                            .name()
                             .equals("RUNNING"));
         }
 

@@ -2,6 +2,7 @@ package io.outboxcdc.it.recovery;
 
 import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.node.ObjectNode;
+import io.outboxcdc.it.fixture.ConnectCalls;
 import io.outboxcdc.it.fixture.ConnectorVariant;
 import io.outboxcdc.it.fixture.RepairPipeline;
 import io.outboxcdc.it.fixture.RepairPipeline.Layout;
@@ -122,9 +123,7 @@ class StoredOffsetsIT {
                 await(kind)
                         .atMost(RepairPipeline.SOON)
                         .until(
-                                () -> JSON.readTree(pipeline.stack
-                                                .connect()
-                                                .offsets(pipeline.name)
+                                () -> JSON.readTree(ConnectCalls.offsets(pipeline.stack.connect(), pipeline.name)
                                                 .orElse("[]"))
                                         .at("/0/offset"),
                                 reached));

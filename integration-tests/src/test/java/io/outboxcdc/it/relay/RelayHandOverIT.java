@@ -15,8 +15,8 @@ import io.outboxcdc.it.fixture.RelayStack;
 import io.outboxcdc.it.fixture.SharedPipeline;
 import io.outboxcdc.it.fixture.TestHome;
 import io.outboxcdc.it.fixture.TestStacks;
+import io.outboxcdc.pipeline.connect.ConnectClient;
 import io.outboxcdc.sql.SqlScripts;
-import io.outboxcdc.stack.ConnectRest;
 import io.outboxcdc.stack.OutboxPipeline;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
@@ -88,7 +88,7 @@ class RelayHandOverIT {
                 await().atMost(LATER)
                         .until(() -> text(isConfirmed.replace(":'position'", "'" + end + "'"))
                                 .equals("t"));
-                ConnectRest connect = pipeline.stack().connect();
+                ConnectClient connect = pipeline.stack().connect();
                 connect.stop(OutboxPipeline.CONNECTOR);
                 connect.deleteOffsets(OutboxPipeline.CONNECTOR);
                 connect.delete(OutboxPipeline.CONNECTOR);

@@ -147,7 +147,7 @@ class AvroRegistryIT {
                                 + outbox.insertSql(after, "a", FIRST) + "COMMIT");
                 outbox.await(outbox.events(), before);
                 if (restart) {
-                    pipeline.stack().connect().restart(outbox.name());
+                    pipeline.stack().connect().restart(outbox.name(), false);
                 }
                 // The broker looks for expired transactions every 10 s.
                 await().during(Duration.ofSeconds(restart ? 5 : 20))

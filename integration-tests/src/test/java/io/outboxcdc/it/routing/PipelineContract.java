@@ -9,14 +9,15 @@ import io.outboxcdc.demo.run.DemoSchema;
 import io.outboxcdc.demo.run.EventReader;
 import io.outboxcdc.demo.run.OrderWriters;
 import io.outboxcdc.demo.run.OutagePolicy;
+import io.outboxcdc.it.fixture.ConnectCalls;
+import io.outboxcdc.it.fixture.ConnectorPlugin;
 import io.outboxcdc.it.fixture.ConnectorVariant;
 import io.outboxcdc.it.fixture.OutboxRow;
 import io.outboxcdc.it.fixture.OutboxTable;
 import io.outboxcdc.it.fixture.PipelineEnvironment;
 import io.outboxcdc.it.fixture.TestHome;
 import io.outboxcdc.it.fixture.Topics;
-import io.outboxcdc.stack.ConnectRest;
-import io.outboxcdc.stack.ConnectorPlugin;
+import io.outboxcdc.pipeline.connect.ConnectClient;
 import io.outboxcdc.stack.OutboxPipeline;
 import org.apache.kafka.clients.consumer.ConsumerRecord;
 import org.junit.jupiter.api.AfterAll;
@@ -85,7 +86,7 @@ abstract class PipelineContract {
 
     @Test
     void theWorkerListsOurPluginsWithTheirVersions() {
-        assertThat(pipeline.connect().plugins())
+        assertThat(ConnectCalls.plugins(pipeline.connect()))
                 .filteredOn(plugin -> plugin.className().startsWith("io.outboxcdc"))
                 .containsExactlyInAnyOrder(
                         // The monitor judges Debezium by the version of the connector.
@@ -279,7 +280,7 @@ abstract class PipelineContract {
         Map<String, String> good = ConnectorVariant.shipped("outbox-connector.json");
         Map<String, String> wrong = new HashMap<>(good);
         wrong.put("producer.override.compression.type", "zip");
-        ConnectRest connect = pipeline.connect();
+        ConnectClient connect = pipeline.connect();
 
         for (int round = 0; round < 2; round++) {
             connect.put(OutboxPipeline.CONNECTOR, ConnectorVariant.json(wrong));
@@ -288,7 +289,7 @@ abstract class PipelineContract {
                                     .orElseThrow()
                                     .tasks())
                             .singleElement()
-                            .satisfies(task -> assertThat(task.state()).isEqualTo("FAILED")));
+                            .satisfies(task -> assertThat(task.state().name()).isEqualTo("FAILED")));
             connect.put(OutboxPipeline.CONNECTOR, ConnectorVariant.json(good));
             await().atMost(SOON)
                     .untilAsserted(() -> assertThat(connect.status(OutboxPipeline.CONNECTOR)

@@ -3,8 +3,8 @@ package io.outboxcdc.it.routing;
 import io.outboxcdc.it.fixture.ConnectorVariant;
 import io.outboxcdc.it.fixture.OnSharedPipeline;
 import io.outboxcdc.it.fixture.Topics;
-import io.outboxcdc.stack.ConnectRest;
-import io.outboxcdc.stack.ConnectorStatus;
+import io.outboxcdc.pipeline.connect.ConnectClient;
+import io.outboxcdc.pipeline.connect.ReportedState;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.Tag;
@@ -34,9 +34,8 @@ class RejectedRowsIT extends OnSharedPipeline {
     static void start() {
         topics.close();
         topics = new Topics(Map.of("bootstrap.servers", pipeline.stack().bootstrapServers()), () -> {
-            ConnectRest connect = pipeline.stack().connect();
-            connect.connectors()
-                    .forEach(connector -> connect.status(connector).ifPresent(ConnectorStatus::throwIfFailed));
+            ConnectClient connect = pipeline.stack().connect();
+            connect.names().forEach(connector -> connect.status(connector).ifPresent(ReportedState::throwIfFailed));
         });
     }
 

@@ -5,17 +5,18 @@ import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.ObjectMapper;
 import io.cloudevents.CloudEvent;
 import io.cloudevents.kafka.KafkaMessageFactory;
+import io.outboxcdc.it.fixture.ConnectCalls;
 import io.outboxcdc.it.fixture.ConnectorVariant;
 import io.outboxcdc.it.fixture.OnSharedPipeline;
 import io.outboxcdc.it.fixture.OutboxRow;
 import io.outboxcdc.it.fixture.TestHome;
 import io.outboxcdc.it.fixture.Topics;
 import io.outboxcdc.it.fixture.WorkerMetrics;
+import io.outboxcdc.pipeline.connect.ConfigCheck;
+import io.outboxcdc.pipeline.connect.ConnectRestException;
+import io.outboxcdc.pipeline.connect.ReportedState;
 import io.outboxcdc.sql.SqlScripts;
-import io.outboxcdc.stack.ConfigCheck;
-import io.outboxcdc.stack.ConnectorStatus;
 import io.outboxcdc.stack.OutboxPipeline;
-import io.outboxcdc.stack.StackException;
 import org.apache.kafka.clients.consumer.ConsumerRecord;
 import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.Tag;
@@ -58,7 +59,7 @@ class RouterOnAWorkerIT extends OnSharedPipeline {
                 .put(
                         OutboxPipeline.CONNECTOR,
                         ConnectorVariant.json(ConnectorVariant.shipped("outbox-connector-table-free.json")));
-        connect().awaitRunning(OutboxPipeline.CONNECTOR, SOON);
+        ConnectCalls.awaitRunning(connect(), OutboxPipeline.CONNECTOR, SOON);
         failFast();
     }
 
@@ -74,7 +75,7 @@ class RouterOnAWorkerIT extends OnSharedPipeline {
                 .with(ROUTER + "tabel.field.event.key", "x")
                 .json();
 
-        ConfigCheck check = connect().validate("checked", config);
+        ConfigCheck check = ConnectCalls.validate(connect(), "checked", config);
 
         assertThat(check.problems())
                 .containsOnlyKeys(
@@ -90,7 +91,7 @@ class RouterOnAWorkerIT extends OnSharedPipeline {
         assertThat(check.knownKeys())
                 .contains(ROUTER + "table.field.event.key", ROUTER + "message.prefix")
                 .doesNotContain(ROUTER + "tabel.field.event.key");
-        assertThatThrownBy(() -> connect().put("checked", config)).isInstanceOf(StackException.class);
+        assertThatThrownBy(() -> connect().put("checked", config)).isInstanceOf(ConnectRestException.class);
     }
 
     @Test
@@ -326,6 +327,6 @@ class RouterOnAWorkerIT extends OnSharedPipeline {
     }
 
     private static void assertRunning(String connector) {
-        assertThat(connect().status(connector).map(ConnectorStatus::isRunning)).isEqualTo(Optional.of(true));
+        assertThat(connect().status(connector).map(ReportedState::isRunning)).isEqualTo(Optional.of(true));
     }
 }

@@ -3,6 +3,7 @@ package io.outboxcdc.it.security;
 import com.fasterxml.jackson.databind.JsonNode;
 import io.outboxcdc.delivery.audit.Audit;
 import io.outboxcdc.delivery.verify.KafkaTopicLog;
+import io.outboxcdc.it.fixture.ConnectCalls;
 import io.outboxcdc.it.fixture.ConnectorVariant;
 import io.outboxcdc.it.fixture.MonitorProcess;
 import io.outboxcdc.it.fixture.OutboxRow;
@@ -14,10 +15,10 @@ import io.outboxcdc.it.fixture.RequiresProgram;
 import io.outboxcdc.it.fixture.SecuredPipeline;
 import io.outboxcdc.it.fixture.TestMonitors;
 import io.outboxcdc.it.fixture.Topics;
+import io.outboxcdc.pipeline.connect.ReportedState;
 import io.outboxcdc.pipeline.model.Pipeline;
 import io.outboxcdc.pipeline.postgres.DatabaseAddress;
 import io.outboxcdc.service.PostgresUrl;
-import io.outboxcdc.stack.ConnectorStatus;
 import io.outboxcdc.stack.OutboxPipeline;
 import org.apache.kafka.common.KafkaException;
 import org.junit.jupiter.api.AutoClose;
@@ -77,7 +78,7 @@ class SecuredPipelineIT {
 
     private static void deploy(Map<String, String> settings) {
         put(settings);
-        secured.stack().connect().awaitRunning(OutboxPipeline.CONNECTOR, SOON);
+        ConnectCalls.awaitRunning(secured.stack().connect(), OutboxPipeline.CONNECTOR, SOON);
     }
 
     @Test
@@ -321,7 +322,7 @@ class SecuredPipelineIT {
     }
 
     private static void throwIfConnectorFailed() {
-        secured.stack().connect().status(OutboxPipeline.CONNECTOR).ifPresent(ConnectorStatus::throwIfFailed);
+        secured.stack().connect().status(OutboxPipeline.CONNECTOR).ifPresent(ReportedState::throwIfFailed);
     }
 
     private static Topics topics(String login) {

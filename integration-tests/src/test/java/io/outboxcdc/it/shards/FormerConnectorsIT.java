@@ -3,7 +3,7 @@ package io.outboxcdc.it.shards;
 import io.outboxcdc.it.fixture.OperatedPipeline;
 import io.outboxcdc.it.fixture.OutboxRow;
 import io.outboxcdc.it.fixture.ShardedStack;
-import io.outboxcdc.stack.ConnectRest;
+import io.outboxcdc.pipeline.connect.ConnectClient;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
@@ -22,11 +22,11 @@ class FormerConnectorsIT extends OperatedPipeline {
     @Test
     void fromOneToTwoToFourAndBack(@TempDir Path folder) throws Exception {
         pipeline.deployConnector();
-        ConnectRest connect = pipeline.stack().connect();
+        ConnectClient connect = pipeline.stack().connect();
         List<UUID> expected = new ArrayList<>(List.of(delivered(OutboxRow.of("order"))));
         for (int count : List.of(2, 4, 1)) {
             ShardedStack sharded = new ShardedStack(pipeline.stack(), folder.resolve("to" + count), count);
-            List<String> former = List.copyOf(connect.connectors());
+            List<String> former = List.copyOf(connect.names());
             sharded.prepare();
             sharded.migrate("reshard_1_switch");
             String drained = "SELECT bool_and(confirmed_flush_lsn > '" + outbox.walPosition()
@@ -39,7 +39,7 @@ class FormerConnectorsIT extends OperatedPipeline {
             await().atMost(SOON).ignoreExceptions().untilAsserted(() -> sharded.migrate("reshard_2_retire"));
             run(0, "stop --connector=outbox --delete-offset --delete-connector --yes");
 
-            assertThat(connect.connectors())
+            assertThat(connect.names())
                     .hasSameElementsAs(sharded.shards()
                             .map(shard -> shard.connector("outbox"))
                             .toList());

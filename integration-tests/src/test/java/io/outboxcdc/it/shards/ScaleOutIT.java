@@ -7,7 +7,7 @@ import io.outboxcdc.it.fixture.ShardedStack;
 import io.outboxcdc.it.fixture.TestHome;
 import io.outboxcdc.it.fixture.TestStacks;
 import io.outboxcdc.it.fixture.Topics;
-import io.outboxcdc.stack.ConnectRest;
+import io.outboxcdc.pipeline.connect.ConnectClient;
 import io.outboxcdc.stack.OutboxPipeline;
 import io.outboxcdc.stack.StackSize;
 import io.outboxcdc.stack.StackWorker;
@@ -55,7 +55,7 @@ class ScaleOutIT {
     }
 
     private static void reshard(ShardedStack sharded, NumberedLoad load) throws Exception {
-        ConnectRest connect = sharded.stack().connect();
+        ConnectClient connect = sharded.stack().connect();
         OutboxTable outbox = new OutboxTable(sharded.stack().postgres());
         sharded.prepare();
         // A backlog in the former slot, which an early start would overtake.
@@ -65,7 +65,7 @@ class ScaleOutIT {
         sharded.migrate("reshard_1_switch");
         String switched = outbox.walPosition();
         assertThat(sharded.deploy(1).errors()).contains("[SHARD_CUTOVER_PENDING] slot outbox ");
-        assertThat(connect.connectors()).containsExactly("outbox");
+        assertThat(connect.names()).containsExactly("outbox");
 
         connect.resume("outbox");
         await().atMost(SOON).until(() -> outbox.slotHasConfirmed(switched));

@@ -2,6 +2,7 @@ package io.outboxcdc.it.stored;
 
 import com.fasterxml.jackson.databind.JsonNode;
 import io.outboxcdc.it.fixture.CommandResult;
+import io.outboxcdc.it.fixture.ConnectCalls;
 import io.outboxcdc.it.fixture.OnSharedPipeline;
 import io.outboxcdc.it.fixture.Outboxctl;
 import io.outboxcdc.it.fixture.TestStacks;
@@ -70,7 +71,7 @@ class StoredPipelineIT extends OnSharedPipeline {
             }
         }
         connect().put("outbox", Files.readString(release.file("connector.json")));
-        connect().awaitRunning("outbox", SOON);
+        ConnectCalls.awaitRunning(connect(), "outbox", SOON);
         failFast();
     }
 
@@ -139,7 +140,8 @@ class StoredPipelineIT extends OnSharedPipeline {
         }
 
         for (Path file : files) {
-            assertThat(connect().validate("checked", Files.readString(file)).problems())
+            assertThat(ConnectCalls.validate(connect(), "checked", Files.readString(file))
+                            .problems())
                     .as(file.toString())
                     .isEmpty();
         }

@@ -1,5 +1,6 @@
 package io.outboxcdc.it.twin;
 
+import io.outboxcdc.it.fixture.ConnectCalls;
 import io.outboxcdc.it.fixture.ConnectorVariant;
 import io.outboxcdc.it.fixture.FailedTask;
 import io.outboxcdc.it.fixture.OutboxTable;
@@ -129,9 +130,10 @@ enum Disturbance {
             assertThat(error).startsWith("SLOT_MISSING");
 
             twins.database.execute(error.substring(error.indexOf("SELECT")));
-            twins.stack.connect().restart("second");
+            twins.stack.connect().restart("second", false);
             await().atMost(SOON)
-                    .until(() -> twins.stack.connect().offsets("second").isPresent());
+                    .until(() -> ConnectCalls.offsets(twins.stack.connect(), "second")
+                            .isPresent());
             twins.pipeline.topics.await("second.marker", twins.pipeline.awaitDelivery(), SOON);
             removeConnector(twins, "second");
         }
@@ -147,7 +149,7 @@ enum Disturbance {
             assertThat(error).contains("slot " + NAME);
 
             twins.database.execute(error.substring(error.indexOf("SELECT")));
-            twins.stack.connect().restart("third");
+            twins.stack.connect().restart("third", false);
             Twins.BOTH.forEach(twins.stack.connect()::resume);
 
             twins.pipeline.topics.await("third.marker", twins.pipeline.awaitDelivery(), SOON);
@@ -167,7 +169,8 @@ enum Disturbance {
             twins.stack.connect().put("own", ConnectorVariant.json(settings));
 
             await().atMost(SOON)
-                    .until(() -> twins.stack.connect().offsets("own").isPresent());
+                    .until(() ->
+                            ConnectCalls.offsets(twins.stack.connect(), "own").isPresent());
             Twins.BOTH.forEach(twins.stack.connect()::resume);
             removeConnector(twins, "own");
         }

@@ -1,12 +1,13 @@
 package io.outboxcdc.it.twin;
 
+import io.outboxcdc.it.fixture.ConnectCalls;
 import io.outboxcdc.it.fixture.ConnectorVariant;
 import io.outboxcdc.it.fixture.Outboxctl;
 import io.outboxcdc.it.fixture.Releases;
 import io.outboxcdc.it.fixture.RequiresProgram;
 import io.outboxcdc.it.fixture.SequencedEvents;
 import io.outboxcdc.it.fixture.TestStacks;
-import io.outboxcdc.stack.ConnectRest;
+import io.outboxcdc.pipeline.connect.ConnectClient;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
@@ -33,14 +34,14 @@ class EachDebeziumIT {
             Outboxctl.startWith(TestStacks.environment(pipeline.stack), "deploy", fullFile, "--dry-run")
                     .expect(0, SOON);
             pipeline.deploy(Map.of());
-            ConnectRest connect = pipeline.stack.connect();
+            ConnectClient connect = pipeline.stack.connect();
             for (String debezium : Releases.debeziumMinors()) {
                 if (!debezium.equals(ReadmePipeline.OLDEST_DEBEZIUM)) {
                     pipeline.stack.connectProcess().stop();
                     pipeline.install(debezium);
                     pipeline.stack.connectProcess().start();
                 }
-                assertThat(connect.plugins())
+                assertThat(ConnectCalls.plugins(connect))
                         .anyMatch(plugin -> plugin.version().equals(debezium));
                 events.write(100);
                 pipeline.database.awaitConfirmed(SOON);

@@ -3,7 +3,7 @@ package io.outboxcdc.it.twin;
 import io.outboxcdc.it.fixture.ConnectorVariant;
 import io.outboxcdc.it.fixture.OutboxTable;
 import io.outboxcdc.it.fixture.RequiresProgram;
-import io.outboxcdc.stack.ConnectRest;
+import io.outboxcdc.pipeline.connect.ConnectClient;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
@@ -28,7 +28,7 @@ class IdleServerIT {
     void theWalIsFreedAndTheServerThenStaysIdle(@TempDir Path home) throws Exception {
         try (ReadmePipeline pipeline = new ReadmePipeline(home, ReadmePipeline.OLDEST_DEBEZIUM, true)) {
             OutboxTable server = pipeline.database;
-            ConnectRest connect = pipeline.stack.connect();
+            ConnectClient connect = pipeline.stack.connect();
             server.execute("ALTER SYSTEM SET autovacuum = off");
             server.execute("SELECT pg_reload_conf()");
             ConnectorVariant own = ConnectorVariant.named("own");

@@ -1,5 +1,6 @@
 package io.outboxcdc.it.twin;
 
+import io.outboxcdc.it.fixture.ConnectCalls;
 import io.outboxcdc.it.fixture.ConnectorVariant;
 import io.outboxcdc.it.fixture.DiscoveredPipelines;
 import io.outboxcdc.it.fixture.RequiresProgram;
@@ -44,7 +45,8 @@ class LonePipelineIT {
             eventually(
                     () -> assertThat(pipeline.database.slotIsRead("debezium")).isTrue());
             awaitDelivery(pipeline, "events");
-            eventually(() -> assertThat(pipeline.stack.connect().offsets("shop").orElse(""))
+            eventually(() -> assertThat(ConnectCalls.offsets(pipeline.stack.connect(), "shop")
+                            .orElse(""))
                     .contains("lsn"));
             fail(pipeline, "shop", "debezium");
             try (DiscoveredPipelines monitor = DiscoveredPipelines.start(folder.resolve("switched"), environment)) {

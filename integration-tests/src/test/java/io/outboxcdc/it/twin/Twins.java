@@ -7,7 +7,7 @@ import io.outboxcdc.it.fixture.TestKafka;
 import io.outboxcdc.it.fixture.TestMonitors;
 import io.outboxcdc.it.fixture.TestStacks;
 import io.outboxcdc.monitor.SlotMonitor;
-import io.outboxcdc.stack.ConnectorStatus;
+import io.outboxcdc.pipeline.connect.ReportedState;
 import io.outboxcdc.stack.LocalStack;
 import org.apache.kafka.clients.admin.Admin;
 import org.apache.kafka.clients.admin.NewPartitions;
@@ -136,10 +136,10 @@ final class Twins implements AutoCloseable {
     /** Each attempt has a new event, because older versions can skip one after a restart. */
     private boolean stockDelivers() throws SQLException {
         UUID marker = pipeline.awaitDelivery();
-        ConnectorStatus status = stack.connect().status(STOCK).orElseThrow();
+        ReportedState status = stack.connect().status(STOCK).orElseThrow();
         if (status.hasFailed()) {
             System.out.println("  The stock task needed a restart.");
-            stack.connect().restart(STOCK);
+            stack.connect().restart(STOCK, false);
         }
         try {
             pipeline.topics.await("stock.event.marker", marker, Duration.ofSeconds(15));

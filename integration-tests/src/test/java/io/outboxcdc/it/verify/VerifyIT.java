@@ -8,6 +8,7 @@ import io.outboxcdc.demo.run.DemoSchema;
 import io.outboxcdc.demo.run.OrderWriters;
 import io.outboxcdc.demo.run.OutagePolicy;
 import io.outboxcdc.it.fixture.CommandResult;
+import io.outboxcdc.it.fixture.ConnectCalls;
 import io.outboxcdc.it.fixture.ConnectorVariant;
 import io.outboxcdc.it.fixture.MockConnect;
 import io.outboxcdc.it.fixture.OutboxRow;
@@ -405,6 +406,6 @@ class VerifyIT extends VerifiedPipeline {
                 .readTree(ConnectorVariant.file("outbox-connector.json").toFile());
         changes.forEach(config::put);
         pipeline.stack().connect().put(OutboxPipeline.CONNECTOR, config.toString());
-        pipeline.stack().connect().awaitRunning(OutboxPipeline.CONNECTOR, SOON);
+        ConnectCalls.awaitRunning(pipeline.stack().connect(), OutboxPipeline.CONNECTOR, SOON);
     }
 }

@@ -128,7 +128,7 @@ public final class Actions {
                 !failed && (dead || urgent) && RestartRules.isStuck(slot, facts) && !plan.wasRestartedFor(standstill);
         if (failed || stuck) {
             plan.failed(now);
-        } else if (facts.saysRunning()) {
+        } else if (facts.reported().isRunning()) {
             plan.healthy(now);
         }
         if (RestartRules.isOfOtherWal(slot)) {

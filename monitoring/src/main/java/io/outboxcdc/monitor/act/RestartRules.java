@@ -42,7 +42,7 @@ final class RestartRules {
                 && slot.observation().waitReason().isEmpty()
                 && !handlesStall(slot, facts)
                 && slot.observation().otherSlot().isEmpty()
-                && facts.saysRunning()
+                && facts.reported().isRunning()
                 && slot.observation().connectReadsKafka();
     }
 
@@ -68,7 +68,7 @@ final class RestartRules {
     }
 
     private static boolean isRetriable(ConnectorFacts facts) {
-        return facts.failedTasks().stream()
+        return facts.reported().failedTasks().stream()
                 .flatMap(task -> task.failure().stream())
                 .allMatch(failure -> failure.retriable() || failure.isAccessDenied());
     }

@@ -25,7 +25,7 @@ final class SilentTasks {
     boolean seemsDead(Instant now, SlotStatus slot, ConnectorFacts connector) {
         String key = slot.expected().key();
         if (slot.finding().state() != SlotState.INACTIVE
-                || !connector.saysRunning()
+                || !connector.reported().isRunning()
                 || !couldRead(slot.observation())) {
             silentSince.remove(key);
             return false;

@@ -144,6 +144,6 @@ public final class SlotDiscovery implements Admission {
 
     private static ConnectorFacts withNoStoredOffset(ConnectorFacts facts) {
         Reading<Optional<StoredOffset>> none = facts.offset().map(any -> Optional.empty());
-        return new ConnectorFacts(facts.name(), facts.version(), facts.state(), facts.tasks(), facts.config(), none);
+        return new ConnectorFacts(facts.name(), facts.version(), facts.reported(), facts.config(), none);
     }
 }

@@ -31,7 +31,7 @@ public final class EventIdFilter {
     EventIdFilter(HealthSample healthSample) {
         healthSample.clusters().stream()
                 .flatMap(cluster -> cluster.lastKnown().values().stream())
-                .flatMap(connector -> connector.tasks().stream())
+                .flatMap(connector -> connector.reported().tasks().stream())
                 .flatMap(task -> task.failure().stream())
                 .filter(TaskFailure::mayNameEvent)
                 .forEach(failure -> replacements.put(

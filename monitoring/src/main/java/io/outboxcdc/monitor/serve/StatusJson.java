@@ -98,13 +98,14 @@ final class StatusJson {
                     "state",
                     cluster.reading().reason().isPresent()
                             ? "UNKNOWN"
-                            : facts.map(ConnectorFacts::state).orElse("MISSING"));
+                            : facts.map(found -> found.reported().connector().name())
+                                    .orElse("MISSING"));
             cluster.reading().reason().or(() -> cluster.kafkaFailure()).ifPresent(reason -> json.put("cause", reason));
             ArrayNode tasks = json.putArray("tasks");
-            facts.ifPresent(found -> found.tasks().forEach(task -> {
+            facts.ifPresent(found -> found.reported().tasks().forEach(task -> {
                 ObjectNode one = tasks.addObject();
                 one.put("id", task.id());
-                one.put("state", task.state());
+                one.put("state", task.state().name());
                 task.failure().map(TaskFailure::cause).ifPresent(cause -> one.put("cause", cause));
             }));
         }

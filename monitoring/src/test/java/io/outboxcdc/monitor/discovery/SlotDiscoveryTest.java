@@ -4,6 +4,8 @@ import io.outboxcdc.health.alert.AlertRule;
 import io.outboxcdc.monitor.config.ConfigurationReader;
 import io.outboxcdc.monitor.config.NamedInFile;
 import io.outboxcdc.pipeline.Reading;
+import io.outboxcdc.pipeline.connect.ReportedState;
+import io.outboxcdc.pipeline.connect.RunState;
 import io.outboxcdc.pipeline.connect.reader.ConnectorFacts;
 import io.outboxcdc.pipeline.model.ExpectedSlot;
 import org.junit.jupiter.api.Test;
@@ -94,8 +96,7 @@ class SlotDiscoveryTest {
         return new ConnectorFacts(
                 name,
                 "",
-                "RUNNING",
-                List.of(),
+                new ReportedState(name, RunState.RUNNING, "", List.of()),
                 Map.of("database.hostname", host, "database.dbname", "shop"),
                 Reading.unknown(""));
     }

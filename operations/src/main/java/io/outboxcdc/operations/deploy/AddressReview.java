@@ -32,7 +32,7 @@ public record AddressReview(ConnectTarget cluster) {
         String name = request.name();
         // A connector that does not run may be pointed at a new server.
         Optional<Misdirection> connector = client.status(name)
-                .filter(status -> ReportedState.of(status).taskRuns())
+                .filter(ReportedState::taskRuns)
                 .flatMap(running -> client.config(name))
                 .filter(deployed -> !deployed.equals(request.settings()))
                 .flatMap(deployed -> check.ofConnector(cluster, name, deployed))

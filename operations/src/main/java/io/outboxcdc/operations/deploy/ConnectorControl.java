@@ -9,6 +9,7 @@ import io.outboxcdc.pipeline.check.finding.Finding;
 import io.outboxcdc.pipeline.connect.ConnectClient;
 import io.outboxcdc.pipeline.connect.ReportedState;
 import io.outboxcdc.pipeline.connect.RunState;
+import io.outboxcdc.pipeline.connect.TaskWait;
 import io.outboxcdc.pipeline.connect.reader.ConnectReader;
 import io.outboxcdc.pipeline.connect.reader.ConnectorFacts;
 import io.outboxcdc.pipeline.model.Pipeline;
@@ -67,10 +68,8 @@ public record ConnectorControl(
     /** Waits until the connector and its tasks are paused. A failed task stays failed. */
     public void pause(String name) {
         connect.pause(name);
-        BooleanSupplier paused = () -> connect.status(name)
-                .map(ReportedState::of)
-                .map(ReportedState::hasPaused)
-                .orElse(true);
+        BooleanSupplier paused =
+                () -> connect.status(name).map(ReportedState::hasPaused).orElse(true);
         require(Poll.until(paused, LIMIT), name, "paused");
     }
 
@@ -90,13 +89,13 @@ public record ConnectorControl(
         // Only an assigned connector can recreate its task, whatever the task's state.
         ReportedState state = ReportedState.readSettled(
                 () -> reportedState(connect.connectors().path(name)),
-                found -> new ReportedState(found.connector(), List.of()));
+                found -> new ReportedState(name, found.connector(), "", List.of()));
         if (state.mayHideStop()) {
             throw new OperationException("Connector " + name + " is unchanged: " + ReportedState.NO_WORKER);
         }
         if (state.connector() == RunState.UNASSIGNED) {
             throw new OperationException("Connector " + name + " is unchanged: it has no worker. "
-                    + ConnectorFacts.AWAIT_WORKER
+                    + ReportedState.AWAIT_WORKER
                     + (state.taskRuns()
                             ? " Its task may still deliver. " + ConnectorFacts.restartAloneAdvice(name)
                             : ""));

@@ -2,10 +2,10 @@ package io.outboxcdc.operations.deploy;
 
 import io.outboxcdc.pipeline.check.finding.Finding;
 import io.outboxcdc.pipeline.connect.ConnectClient;
+import io.outboxcdc.pipeline.connect.TaskWait;
 import io.outboxcdc.pipeline.connect.offset.Cadence;
 import io.outboxcdc.pipeline.connect.offset.StoredOffset;
 import io.outboxcdc.pipeline.connect.offset.WorkerSettings;
-import io.outboxcdc.pipeline.connect.reader.ConnectorFacts;
 import io.outboxcdc.pipeline.model.Pipeline;
 import io.outboxcdc.pipeline.postgres.DatabaseAddress;
 import io.outboxcdc.pipeline.postgres.catalog.ReplicationSlot;
@@ -43,7 +43,7 @@ final class DeliveryCheck {
         this.request = request;
         this.pipeline = Pipeline.of(request.settings());
         this.newTask = !plan.changes().isEmpty()
-                || plan.existing().filter(ConnectorFacts::saysRunning).isEmpty();
+                || plan.existing().filter(found -> found.reported().isRunning()).isEmpty();
         WorkerSettings worker = plan.existing()
                 .flatMap(found -> found.offset().value())
                 .flatMap(stored -> stored)

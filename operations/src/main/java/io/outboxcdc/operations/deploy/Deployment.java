@@ -7,10 +7,13 @@ import io.outboxcdc.operations.slot.SlotContext.Connector;
 import io.outboxcdc.pipeline.check.Checks;
 import io.outboxcdc.pipeline.check.Facts;
 import io.outboxcdc.pipeline.check.finding.Finding;
+import io.outboxcdc.pipeline.connect.ConfigCheck;
 import io.outboxcdc.pipeline.connect.ConnectClient;
 import io.outboxcdc.pipeline.connect.ConnectRestException;
 import io.outboxcdc.pipeline.connect.ReportedState;
+import io.outboxcdc.pipeline.connect.RunState;
 import io.outboxcdc.pipeline.connect.TaskFailure;
+import io.outboxcdc.pipeline.connect.TaskWait;
 import io.outboxcdc.pipeline.connect.reader.ConnectReader;
 import io.outboxcdc.pipeline.connect.reader.ConnectorFacts;
 import io.outboxcdc.pipeline.model.Pipeline;
@@ -52,7 +55,8 @@ public record Deployment(ConnectClient connect, ConnectReader connectReader, Dep
         /** Whether an earlier deployment may have died after creating the connector in the stopped state. */
         public boolean mayBeHalfDeployed() {
             return changes.isEmpty()
-                    && existing.filter(found -> found.state().equals("STOPPED")).isPresent();
+                    && existing.filter(found -> found.reported().connector() == RunState.STOPPED)
+                            .isPresent();
         }
     }
 
@@ -188,8 +192,8 @@ public record Deployment(ConnectClient connect, ConnectReader connectReader, Dep
     }
 
     private List<Finding> ofStop(ConnectorFacts deployed, Pipeline next) {
-        boolean hasTask =
-                !deployed.state().equals("STOPPED") && deployed.failedTasks().isEmpty();
+        boolean hasTask = deployed.reported().connector() != RunState.STOPPED
+                && deployed.reported().failedTasks().isEmpty();
         return new StopReview(name(), Pipeline.of(deployed.config()), hasTask)
                 .ofUpdate(next, () -> connect.offsets(name()));
     }
@@ -210,8 +214,7 @@ public record Deployment(ConnectClient connect, ConnectReader connectReader, Dep
 
     /** Whether the task runs and holds its slot, which a stalled task also does. */
     public boolean isStreaming(ConnectorFacts existing) {
-        return existing.saysRunning()
-                && existing.failedTasks().isEmpty()
+        return existing.reported().isRunning()
                 && walSender().map(process -> process.get().isPresent()).orElse(true);
     }
 

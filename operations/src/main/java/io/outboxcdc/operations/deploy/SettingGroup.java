@@ -1,5 +1,6 @@
 package io.outboxcdc.operations.deploy;
 
+import io.outboxcdc.pipeline.connect.ConfigCheck;
 import io.outboxcdc.pipeline.model.ConnectorSettings;
 import io.outboxcdc.service.NearestName;
 import org.apache.commons.text.similarity.LevenshteinDistance;

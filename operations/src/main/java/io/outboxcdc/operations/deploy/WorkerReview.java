@@ -1,6 +1,7 @@
 package io.outboxcdc.operations.deploy;
 
 import io.outboxcdc.pipeline.check.finding.Finding;
+import io.outboxcdc.pipeline.connect.ConfigCheck;
 import io.outboxcdc.pipeline.model.Pipeline;
 import io.outboxcdc.pipeline.postgres.DatabaseAddress;
 

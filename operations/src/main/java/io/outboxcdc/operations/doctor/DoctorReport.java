@@ -227,19 +227,20 @@ public record DoctorReport(Pipeline pipeline, List<Finding> findings) {
     }
 
     private static Optional<Finding> checkState(ConnectorFacts connector) {
+        ReportedState state = connector.reported();
         String object = "connector " + connector.name();
         CommandHints hints = CommandHints.ofConnector(connector.name());
         // Starting a connector whose offset or publication is wrong would skip events.
         String last = "Fix any other errors first, then ";
         String restart = last + hints.complete("run outboxctl restart.");
-        if (connector.reported().isHalted()) {
+        if (state.isHalted()) {
             return Optional.of(Finding.error(
-                    "CONNECTOR_" + connector.state(),
+                    "CONNECTOR_" + state.connector(),
                     object,
-                    object + " is " + connector.state(),
+                    state.whyNotRunning(connector.name()),
                     last + hints.complete("run outboxctl resume. " + ExclusionSteps.UNLESS_EXCLUDED)));
         }
-        if (!connector.failedTasks().isEmpty()) {
+        if (!state.failedTasks().isEmpty()) {
             Optional<TaskFailure> failure = connector.firstFailure();
             String cause = failure.map(TaskFailure::cause).orElse("no cause given");
             String fix = failure.flatMap(first -> first.fix(connector.name(), Pipeline.of(connector.config())))
@@ -247,16 +248,14 @@ public record DoctorReport(Pipeline pipeline, List<Finding> findings) {
                     .orElse("");
             return Optional.of(Finding.error("TASK_FAILED", object, "the task has failed: " + cause, fix + restart));
         }
-        ReportedState state = connector.reported();
         if (state.isRunning()) {
             return Optional.empty();
         }
-        String fix = state.awaitsWorker() ? ConnectorFacts.AWAIT_WORKER : restart;
+        String fix = state.awaitsWorker() ? ReportedState.AWAIT_WORKER : restart;
         return Optional.of(Finding.error(
                 "TASK_NOT_RUNNING",
                 object,
-                object + " is " + state.connector()
-                        + (state.taskRuns() ? ", although its task reports RUNNING" : " and has no running task"),
+                state.whyNotRunning(connector.name()),
                 state.awaitsWorker() && state.taskRuns()
                         ? fix + " " + ConnectorFacts.restartAloneAdvice(connector.name())
                         : fix));

@@ -1,6 +1,7 @@
 package io.outboxcdc.operations.recovery;
 
 import io.outboxcdc.operations.slot.SlotContext;
+import io.outboxcdc.pipeline.connect.ReportedState;
 import io.outboxcdc.pipeline.connect.TaskFailure;
 import io.outboxcdc.pipeline.connect.offset.OffsetCheck;
 import io.outboxcdc.pipeline.model.Pipeline;
@@ -57,7 +58,14 @@ public record RecoveryFacts(
         /** Stopped by an unattended recovery that did not finish. */
         INTERRUPTED,
         /** Without a worker, and possibly stopped or paused. */
-        UNASSIGNED
+        UNASSIGNED;
+
+        static ConnectorStatus of(ReportedState state) {
+            if (state.mayBeStopped()) {
+                return state.isHalted() ? STOPPED : UNASSIGNED;
+            }
+            return state.hasFailed() ? FAILED : RUNNING;
+        }
     }
 
     RecoveryFacts(

@@ -20,6 +20,7 @@ import io.outboxcdc.operations.slot.SlotContext;
 import io.outboxcdc.operations.slot.SlotDatabase;
 import io.outboxcdc.operations.slot.SlotPreconditions;
 import io.outboxcdc.pipeline.Words;
+import io.outboxcdc.pipeline.connect.ReportedState;
 import io.outboxcdc.pipeline.model.Shard;
 import io.outboxcdc.pipeline.operation.OperationException;
 import io.outboxcdc.pipeline.operation.ProgressLog;
@@ -180,12 +181,17 @@ public final class RecoveryPlanner {
         plannedBefore = Sql.number(connection, "SELECT pg_snapshot_xmax(pg_current_snapshot())");
         coverage = SlotCoverage.UNCHECKED;
         SlotConnector connector = target.connector();
-        SlotConnector.Status status = connector.status();
+        ReportedState status = connector.status();
         SlotContext.Connector reader = connector.read();
         SlotContext found = target.database(connection).read(Optional.of(reader));
-        ConnectorStatus state =
-                stoppedByRecovery && reader.state().equals("STOPPED") ? ConnectorStatus.INTERRUPTED : status.state();
-        RecoveryFacts facts = RecoveryFacts.of(target.scope().tables().pipeline(), found, state, status.failure());
+        ConnectorStatus state = stoppedByRecovery && reader.state().equals("STOPPED")
+                ? ConnectorStatus.INTERRUPTED
+                : ConnectorStatus.of(status);
+        RecoveryFacts facts = RecoveryFacts.of(
+                target.scope().tables().pipeline(),
+                found,
+                state,
+                status.isHalted() ? Optional.empty() : status.failure());
         List<String> blockers = new ArrayList<>(SlotPreconditions.beforeRecovery(target.slot(), found));
         RecoveryPlan.Action action = RecoveryPlan.of(facts, options).action();
         boolean mayHideLoss = blockers.isEmpty() && !action.replays() && !options.unattended();

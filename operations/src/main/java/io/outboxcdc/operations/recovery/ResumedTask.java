@@ -4,6 +4,7 @@ import io.outboxcdc.operations.recovery.RecoveryFacts.ConnectorStatus;
 import io.outboxcdc.operations.slot.SlotDatabase;
 import io.outboxcdc.operations.slot.SlotPreconditions;
 import io.outboxcdc.pipeline.Poll;
+import io.outboxcdc.pipeline.connect.ReportedState;
 import io.outboxcdc.pipeline.connect.TaskFailure;
 import io.outboxcdc.pipeline.operation.OperationException;
 import io.outboxcdc.sql.internal.task.ListPosition;
@@ -47,11 +48,11 @@ public final class ResumedTask {
     }
 
     private Start readStart(AtomicBoolean resumed) throws SQLException {
-        SlotConnector.Status status = connector.status();
+        ReportedState status = connector.status();
         // A resume is asynchronous, so the first readings may still show our own stop.
         if (!status.mayBeStopped()) {
             resumed.set(true);
-        } else if (resumed.get() && status.state() == ConnectorStatus.STOPPED) {
+        } else if (resumed.get() && status.isHalted()) {
             return Start.STOPPED_AGAIN;
         }
         requireNotFailed(status);
@@ -60,7 +61,7 @@ public final class ResumedTask {
 
     /** What to do if something else has stopped the connector again. Call it after {@link #awaitStart}. */
     public Optional<String> undoneResume() {
-        return connector.status().state() == ConnectorStatus.STOPPED
+        return connector.status().isHalted()
                 ? Optional.of("The repair is complete, but connector " + connector.name()
                         + " was stopped or paused again. " + SlotPreconditions.RECONCILIATION
                         + " Resume the connector, on Strimzi with spec.state: running, and run outboxctl verify.")
@@ -73,7 +74,7 @@ public final class ResumedTask {
         long published = -1;
         long progressedAt = System.nanoTime();
         while (database.unfinishedList().isPresent()) {
-            SlotConnector.Status status = connector.status();
+            ReportedState status = connector.status();
             requireNotFailed(status);
             ListPosition position = connector.listPosition().orElse(null);
             if (position == null || position.isFinished()) {
@@ -85,8 +86,7 @@ public final class ResumedTask {
                 progressedAt = System.nanoTime();
             }
             // Twice the wait, whose default equals the interval at which an at-least-once worker stores offsets.
-            if (status.state() == ConnectorStatus.STOPPED
-                    || System.nanoTime() - progressedAt > 2 * patience.toNanos()) {
+            if (status.isHalted() || System.nanoTime() - progressedAt > 2 * patience.toNanos()) {
                 return;
             }
 
@@ -109,8 +109,8 @@ public final class ResumedTask {
         return ListOutcome.of(connector.listPosition(), listed);
     }
 
-    private void requireNotFailed(SlotConnector.Status status) {
-        if (status.state() == ConnectorStatus.FAILED) {
+    private void requireNotFailed(ReportedState status) {
+        if (ConnectorStatus.of(status) == ConnectorStatus.FAILED) {
             throw new OperationException("Slot " + slot + " was kept, but the task of connector " + connector.name()
                     + " fails: " + status.failure().map(TaskFailure::cause).orElse("no cause is given")
                     + "\nFix that, then rerun the command.");

@@ -3,12 +3,11 @@ package io.outboxcdc.operations.recovery;
 import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.ObjectMapper;
 import com.fasterxml.jackson.databind.node.ArrayNode;
-import io.outboxcdc.operations.recovery.RecoveryFacts.ConnectorStatus;
 import io.outboxcdc.operations.slot.SlotContext;
 import io.outboxcdc.pipeline.Reading;
+import io.outboxcdc.pipeline.connect.ConfigCheck;
 import io.outboxcdc.pipeline.connect.ConnectClient;
 import io.outboxcdc.pipeline.connect.ReportedState;
-import io.outboxcdc.pipeline.connect.TaskFailure;
 import io.outboxcdc.pipeline.connect.WorkerAnswer;
 import io.outboxcdc.pipeline.connect.WorkerAnswer.Demand;
 import io.outboxcdc.pipeline.connect.reader.ConnectReader;
@@ -33,7 +32,6 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
 import java.util.function.Supplier;
-import java.util.stream.Stream;
 
 /**
  * A client of Kafka Connect's REST API for the connector that reads a slot. A recovery uses it to read the connector's state,
@@ -65,36 +63,6 @@ public record SlotConnector(
         void requireChangeAllowed();
     }
 
-    /**
-     * The combined state of a connector and its task.
-     *
-     * @param failure empty unless the state is {@code FAILED}
-     */
-    record Status(ConnectorStatus state, boolean taskRuns, Optional<TaskFailure> failure) {
-        /** Classifies the response of Connect's status endpoint. */
-        static Status of(JsonNode status) {
-            ReportedState state = ReportedState.of(status);
-            if (state.mayHideStop()) {
-                return new Status(ConnectorStatus.UNASSIGNED, false, Optional.empty());
-            }
-            if (state.isHalted()) {
-                return new Status(ConnectorStatus.STOPPED, false, Optional.empty());
-            }
-            if (state.hasFailed()) {
-                // Only the task's failure can be evidence of a loss, so it precedes the connector's.
-                Optional<TaskFailure> failure = Stream.of("/tasks/0/trace", "/connector/trace")
-                        .flatMap(trace -> TaskFailure.of(status.at(trace).asText("")).stream())
-                        .findFirst();
-                return new Status(ConnectorStatus.FAILED, false, failure);
-            }
-            return new Status(ConnectorStatus.RUNNING, state.taskRuns(), Optional.empty());
-        }
-
-        boolean mayBeStopped() {
-            return state == ConnectorStatus.STOPPED || state == ConnectorStatus.UNASSIGNED;
-        }
-    }
-
     public static SlotConnector of(ConnectTarget cluster, String name, Demand demand, ChangeGuard guard) {
         return new SlotConnector(
                 name,
@@ -110,10 +78,8 @@ public record SlotConnector(
     }
 
     /** Reads the connector's state, which unlike its offset is cheap to read. */
-    Status status() {
-        JsonNode status =
-                ReportedState.readSettled(() -> client.status(name).orElseThrow(this::missing), ReportedState::of);
-        return Status.of(status);
+    ReportedState status() {
+        return ReportedState.readSettled(() -> client.status(name).orElseThrow(this::missing), state -> state);
     }
 
     /** Whether the task that stored the offset fails if the slot has passed that offset, instead of skipping the events between. */
@@ -126,12 +92,8 @@ public record SlotConnector(
 
     /** What the worker finds wrong with the settings that a recovery leaves behind. It also tries the connector's login. */
     List<String> validationErrors() {
-        return client.validate(name, withoutSnapshot())
-                .valueStream()
-                .map(setting -> setting.path("value"))
-                .flatMap(value -> value.path("errors")
-                        .valueStream()
-                        .map(error -> value.path("name").asText() + ": " + error.asText()))
+        return ConfigCheck.of(client.validate(name, withoutSnapshot())).problems().entrySet().stream()
+                .flatMap(setting -> setting.getValue().stream().map(error -> setting.getKey() + ": " + error))
                 .toList();
     }
 

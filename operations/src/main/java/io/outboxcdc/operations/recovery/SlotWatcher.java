@@ -80,10 +80,10 @@ public final class SlotWatcher {
     void check(RecoveryTarget target) throws SQLException, InterruptedException {
         try (Connection connection = RecoverySession.open(target.address(), CHECK_TIMEOUT)) {
             SlotDatabase database = target.database(connection);
-            SlotConnector.Status status = target.connector().status();
+            ReportedState status = target.connector().status();
             SlotContext found = database.read(Optional.empty());
             Symptoms symptoms = new Symptoms(
-                    status.state(),
+                    ConnectorStatus.of(status),
                     found.slot().filter(slot -> !slot.lost()).isPresent(),
                     database.hasReader(),
                     found.server().replayPending());
@@ -103,11 +103,12 @@ public final class SlotWatcher {
                         State.WAITING,
                         "This role could not recover the slot. Log in as the outbox's owner, " + missingRole.get()
                                 + ", or as a member of that role, with REPLICATION.");
-            } else if (status.state() == ConnectorStatus.UNASSIGNED) {
+            } else if (status.mayHideStop()) {
                 // Plan without a backoff once the connector has a worker again.
                 planned = Optional.empty();
                 report(State.WAITING, "Not recovering: " + ReportedState.NO_WORKER);
             } else if (status.taskRuns()
+                    && !status.hasFailed()
                     && symptoms.active()
                     && !symptoms.replayPending()
                     && !database.hasUnattendedStop()) {

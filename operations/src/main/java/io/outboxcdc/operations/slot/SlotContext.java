@@ -80,8 +80,8 @@ public record SlotContext(Server server, Optional<ReplicationSlot> slot, Optiona
             Map<String, String> config = found.config();
             return new Connector(
                     found.name(),
-                    found.state(),
-                    found.tasks().size(),
+                    found.reported().connector().name(),
+                    found.reported().tasks().size(),
                     slot(config),
                     Optional.ofNullable(config.get("database.dbname")).filter(name -> !name.contains("${")),
                     Optional.of(publication(config)),

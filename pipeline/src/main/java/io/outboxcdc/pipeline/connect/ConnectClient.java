@@ -1,14 +1,17 @@
 package io.outboxcdc.pipeline.connect;
 
+import com.fasterxml.jackson.core.JsonProcessingException;
+import com.fasterxml.jackson.core.type.TypeReference;
 import com.fasterxml.jackson.databind.JsonNode;
+import com.fasterxml.jackson.databind.node.ObjectNode;
 import io.outboxcdc.pipeline.Poll;
 import io.outboxcdc.pipeline.model.Shard;
+import io.outboxcdc.pipeline.operation.OperationException;
 
 import java.net.URI;
 import java.net.URLEncoder;
 import java.nio.charset.StandardCharsets;
 import java.time.Duration;
-import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
@@ -40,6 +43,11 @@ public final class ConnectClient {
     public ConnectClient(URI url, Optional<String> user, Optional<String> password, Duration timeout) {
         this.http = new ConnectHttp(url, user.map(name -> name + ":" + password.orElse("")));
         this.timeout = timeout;
+    }
+
+    /** A client without a login. */
+    public ConnectClient(URI url) {
+        this(url, Optional.empty(), Optional.empty(), CHANGE_TIMEOUT);
     }
 
     /** The path of a connector, with its name encoded. */
@@ -85,11 +93,13 @@ public final class ConnectClient {
         return all;
     }
 
+    public List<String> names() {
+        return get("/connectors").valueStream().map(JsonNode::asText).toList();
+    }
+
     /** The deployed connectors that a name stands for: the connector itself and its shards. */
     public List<String> withShards(String name) {
-        List<String> names = new ArrayList<>();
-        get("/connectors").forEach(each -> names.add(each.asText()));
-        return names.stream()
+        return names().stream()
                 .filter(each -> each.equals(name) || Shard.of(each).base().equals(name))
                 .sorted()
                 .toList();
@@ -116,8 +126,8 @@ public final class ConnectClient {
     }
 
     /** Empty if there is no such connector, or it has no status yet. */
-    public Optional<JsonNode> status(String name) {
-        return find(path(name) + "/status");
+    public Optional<ReportedState> status(String name) {
+        return find(path(name) + "/status").map(ReportedState::of);
     }
 
     /** The array of stored offsets. Expensive: the worker may read its whole offsets topic. */
@@ -128,6 +138,23 @@ public final class ConnectClient {
     /** Creates or updates a connector. */
     public void put(String name, Map<String, ?> settings) {
         send("PUT", path(name) + "/config", settings);
+    }
+
+    /** The same, with the settings as a JSON object. */
+    public void put(String name, String settings) {
+        put(name, parse(settings));
+    }
+
+    /** Parses a JSON object without quoting it in an error, because it may hold a password. */
+    public static Map<String, Object> parse(String json) {
+        try {
+            if (ConnectHttp.JSON.readTree(json) instanceof ObjectNode object) {
+                return ConnectHttp.JSON.convertValue(object, new TypeReference<>() {});
+            }
+            throw new OperationException("The configuration is not a JSON object.");
+        } catch (JsonProcessingException e) {
+            throw new OperationException("The configuration is not JSON.");
+        }
     }
 
     /** Creates a stopped connector, which exposes the offsets left under its name. Fails if the connector exists. */
@@ -156,7 +183,7 @@ public final class ConnectClient {
     public boolean stop(String name) {
         send("PUT", path(name) + "/stop");
         return Poll.until(
-                () -> status(name).map(found -> found.path("tasks").isEmpty()).orElse(true), STOP_TIMEOUT);
+                () -> status(name).map(found -> found.tasks().isEmpty()).orElse(true), STOP_TIMEOUT);
     }
 
     public void pause(String name) {
@@ -175,16 +202,12 @@ public final class ConnectClient {
             if (!e.isLeaderFenced()) {
                 throw e;
             }
-            List<JsonNode> tasks = get(path(name) + "/status")
-                    .path("tasks")
-                    .valueStream()
-                    .filter(task -> !onlyFailed || RunState.of(task) == RunState.FAILED)
-                    .toList();
+            ReportedState state = ReportedState.of(get(path(name) + "/status"));
+            List<ReportedState.Task> tasks = onlyFailed ? state.failedTasks() : state.tasks();
             if (tasks.isEmpty()) {
                 throw e;
             }
-            tasks.forEach(task ->
-                    send("POST", path(name) + "/tasks/" + task.path("id").asInt() + "/restart"));
+            tasks.forEach(task -> send("POST", path(name) + "/tasks/" + task.id() + "/restart"));
         }
     }
 

@@ -6,6 +6,8 @@ import io.outboxcdc.pipeline.Reading;
 import io.outboxcdc.pipeline.binding.Candidate.OffsetLook;
 import io.outboxcdc.pipeline.binding.ServerEvidence.Registration;
 import io.outboxcdc.pipeline.binding.ServerEvidence.Slot;
+import io.outboxcdc.pipeline.connect.ReportedState;
+import io.outboxcdc.pipeline.connect.RunState;
 import io.outboxcdc.pipeline.connect.offset.StoredOffset;
 import io.outboxcdc.pipeline.connect.reader.ConnectReader;
 import io.outboxcdc.pipeline.connect.reader.ConnectorFacts;
@@ -110,12 +112,17 @@ final class Scene {
                     "transforms.t.type",
                     words.containsKey("stock") ? "EventRouter" : "OutboxRouter"));
         }
-        ConnectorFacts.Task task =
-                new ConnectorFacts.Task(0, words.containsKey("failed") ? "FAILED" : "RUNNING", Optional.empty());
+        RunState state = words.containsKey("failed") ? RunState.FAILED : RunState.RUNNING;
+        ReportedState.Task task = new ReportedState.Task(0, state, "", "", Optional.empty());
         Optional<Lsn> confirmed = Optional.ofNullable(server.slots().get(slot)).flatMap(Slot::confirmed);
         OffsetLook look = new OffsetLook(confirmed, offset(words), new Lsn(300 * MB));
         candidates.add(new Candidate(
-                new ConnectorFacts(name, "", "RUNNING", List.of(task), config, Reading.unknown("")),
+                new ConnectorFacts(
+                        name,
+                        "",
+                        new ReportedState(name, RunState.RUNNING, "", List.of(task)),
+                        config,
+                        Reading.unknown("")),
                 Optional.of(look),
                 server));
         words.keySet()

@@ -72,12 +72,7 @@ class ReportedStateTest {
             RESTARTING, RESTARTING, readAgain
             """)
     void eachPairOfStatesHasOneMeaning(String connector, @Nullable String task, String expected) {
-        ObjectNode status = JsonNodeFactory.instance.objectNode();
-        status.putObject("connector").put("state", connector);
-        Stream.ofNullable(task)
-                .forEach(state -> status.withArray("tasks").addObject().put("state", state));
-
-        ReportedState state = ReportedState.of(status);
+        ReportedState state = state(connector, task);
 
         assertThat(PREDICATES.keySet())
                 .filteredOn(name -> PREDICATES.get(name).test(state))
@@ -87,7 +82,7 @@ class ReportedStateTest {
     @Test
     void aMissingOrUnknownStateProvesNothing() {
         assertThat(ReportedState.of(JsonNodeFactory.instance.missingNode())).isEqualTo(ReportedState.ABSENT);
-        assertThat(PREDICATES.values()).noneMatch(holds -> holds.test(ReportedState.of("NEW", List.of("NEW"))));
+        assertThat(PREDICATES.values()).noneMatch(holds -> holds.test(state("NEW", "NEW")));
     }
 
     @Test
@@ -101,6 +96,14 @@ class ReportedStateTest {
 
         assertThatThrownBy(() -> ReportedState.readSettled(reader, identity())).isSameAs(failure);
         assertThat(readings).hasValue(1);
+    }
+
+    private static ReportedState state(String connector, @Nullable String task) {
+        ObjectNode status = JsonNodeFactory.instance.objectNode();
+        status.putObject("connector").put("state", connector);
+        Stream.ofNullable(task)
+                .forEach(state -> status.withArray("tasks").addObject().put("state", state));
+        return ReportedState.of(status);
     }
 
     private static boolean isReadAgain(ReportedState first) {

@@ -1,6 +1,6 @@
 package io.outboxcdc.demo.bench.pipeline;
 
-import io.outboxcdc.stack.ConnectRest;
+import io.outboxcdc.pipeline.connect.ConnectClient;
 import io.outboxcdc.stack.StackException;
 
 import java.io.IOException;
@@ -9,7 +9,7 @@ import java.util.Map;
 import java.util.function.Consumer;
 
 /** Measures the worker's heap before and after many events have queued up after one dead letter, and how fast they are stored. */
-record HeldAggregate(Trial trial, ConnectRest connect, Consumer<String> progress) {
+record HeldAggregate(Trial trial, ConnectClient connect, Consumer<String> progress) {
 
     /** Estimates the stored events from their entry numbers. Counting the rows would compete with the worker. */
     private static final String STORED = "SELECT coalesce(max(entry) - min(entry) + 1, 0) FROM outbox_held";
@@ -21,10 +21,10 @@ record HeldAggregate(Trial trial, ConnectRest connect, Consumer<String> progress
         trial.database().fillOneAggregate(1, 2 * ConnectorConfigs.HELD_RECORD_BYTES, 1);
         awaitWaiting(1);
         double before = LiveHeap.now(trial);
-        connect.connectors().forEach(connect::pause);
+        connect.names().forEach(connect::pause);
         trial.database().fillOneAggregate(events, Scenario.HELD.payloadBytes, Scenario.HELD.rowsPerTransaction);
         long start = System.nanoTime();
-        connect.connectors().forEach(connect::resume);
+        connect.names().forEach(connect::resume);
         awaitWaiting(events + 1);
         double rate = events * 1e9 / (System.nanoTime() - start);
         return Map.of(

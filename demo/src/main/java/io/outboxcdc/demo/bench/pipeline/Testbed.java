@@ -1,9 +1,9 @@
 package io.outboxcdc.demo.bench.pipeline;
 
 import com.fasterxml.jackson.databind.node.ObjectNode;
+import io.outboxcdc.pipeline.connect.ConnectClient;
+import io.outboxcdc.pipeline.connect.ReportedState;
 import io.outboxcdc.sql.SqlScripts;
-import io.outboxcdc.stack.ConnectRest;
-import io.outboxcdc.stack.ConnectorStatus;
 import io.outboxcdc.stack.LocalStack;
 import io.outboxcdc.stack.PostgresAddress;
 import io.outboxcdc.stack.StackProcess;
@@ -71,7 +71,7 @@ final class Testbed {
         return jsonbOutbox;
     }
 
-    ConnectRest connect() {
+    ConnectClient connect() {
         return stack.connect();
     }
 
@@ -140,14 +140,14 @@ final class Testbed {
             }
             database.register(name, config.path("publication.name").asText());
             // Create the connectors stopped, so that all shards start together.
-            connect().createStopped(name, config.toString());
+            connect().createStopped(name, ConnectClient.settings(config));
             names.add(name);
         }
         Feed feed = new TopicFeed(cluster, scenario.shape);
         names.forEach(connect()::resume);
         int delivered = events * scenario.connectors() / scenario.shards();
         return new Trial(feed, database, ProcessHandle.of(stack.connectProcess().pid()), delivered, () -> {
-            names.forEach(name -> connect().status(name).ifPresent(ConnectorStatus::throwIfFailed));
+            names.forEach(name -> connect().status(name).ifPresent(ReportedState::throwIfFailed));
             names.forEach(connect()::delete);
             for (String name : names) {
                 database.dropSlot(name);

@@ -1,9 +1,10 @@
 package io.outboxcdc.it.stored.recorder;
 
+import io.outboxcdc.it.fixture.ConnectCalls;
 import io.outboxcdc.it.fixture.Shell;
 import io.outboxcdc.it.platforms.MySqlPipeline;
 import io.outboxcdc.it.platforms.MySqlServer;
-import io.outboxcdc.stack.ConnectRest;
+import io.outboxcdc.pipeline.connect.ConnectClient;
 import io.outboxcdc.stack.JvmProfile;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
@@ -29,10 +30,11 @@ class MySqlRecorder {
             pipeline.server.sql(MySqlPipeline.insert(1, 3));
             pipeline.awaitIds(MySqlPipeline.EVENTS, 3);
 
-            ConnectRest connect = pipeline.stack().connect();
+            ConnectClient connect = pipeline.stack().connect();
             connect.stop("outbox");
             await().atMost(SOON)
-                    .until(() -> connect.offsets("outbox").orElse("").contains("outbox\":3"));
+                    .until(() ->
+                            ConnectCalls.offsets(connect, "outbox").orElse("").contains("outbox\":3"));
             String[] end = pipeline.server.sql("SHOW MASTER STATUS").split("\t", -1);
             pipeline.server.sql(MySqlPipeline.insert(3, 5));
             recording.save(
@@ -42,7 +44,8 @@ class MySqlRecorder {
                             .put("binlogEnd", Long.parseLong(end[1]))
                             .set(
                                     "offsets",
-                                    JSON.readTree(connect.offsets("outbox").orElseThrow())));
+                                    JSON.readTree(ConnectCalls.offsets(connect, "outbox")
+                                            .orElseThrow())));
             Shell.run(
                     "mariadb-dump --no-defaults --skip-comments -h127.0.0.1 -P%d -uroot %s >\"$DUMP\""
                             .formatted(pipeline.server.port, MySqlServer.DATABASE),

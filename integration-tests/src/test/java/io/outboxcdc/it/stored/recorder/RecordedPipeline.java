@@ -2,6 +2,7 @@ package io.outboxcdc.it.stored.recorder;
 
 import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.node.ObjectNode;
+import io.outboxcdc.it.fixture.ConnectCalls;
 import io.outboxcdc.it.fixture.OutboxRow;
 import io.outboxcdc.it.fixture.OutboxTable;
 import io.outboxcdc.it.fixture.TestStacks;
@@ -76,7 +77,7 @@ final class RecordedPipeline {
     }
 
     JsonNode offsets(String connector) throws IOException {
-        return JSON.readTree(stack.connect().offsets(connector).orElse("[]"));
+        return JSON.readTree(ConnectCalls.offsets(stack.connect(), connector).orElse("[]"));
     }
 
     /** Each connector has the name of its slot. */

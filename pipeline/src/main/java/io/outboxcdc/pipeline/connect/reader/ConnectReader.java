@@ -4,14 +4,12 @@ import com.fasterxml.jackson.databind.JsonNode;
 import io.outboxcdc.pipeline.Reading;
 import io.outboxcdc.pipeline.connect.ConnectClient;
 import io.outboxcdc.pipeline.connect.ConnectRestException;
-import io.outboxcdc.pipeline.connect.RunState;
-import io.outboxcdc.pipeline.connect.TaskFailure;
+import io.outboxcdc.pipeline.connect.ReportedState;
 import io.outboxcdc.pipeline.connect.offset.StoredOffset;
 import io.outboxcdc.pipeline.model.Pipeline;
 import io.outboxcdc.sql.internal.task.Lsn;
 
 import java.time.Duration;
-import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.HashMap;
 import java.util.List;
@@ -107,18 +105,10 @@ public final class ConnectReader {
 
     private ConnectorFacts facts(String name, JsonNode json, Reading<Optional<StoredOffset>> offset) {
         JsonNode status = json.path("status");
-        List<ConnectorFacts.Task> tasks = new ArrayList<>();
-        for (JsonNode task : status.path("tasks")) {
-            tasks.add(new ConnectorFacts.Task(
-                    task.path("id").asInt(),
-                    RunState.of(task).name(),
-                    TaskFailure.of(task.path("trace").asText(""))));
-        }
         return new ConnectorFacts(
                 name,
                 status.path("connector").path("version").asText(""),
-                RunState.of(status.path("connector")).name(),
-                tasks,
+                ReportedState.of(status),
                 config(name, json),
                 offset);
     }

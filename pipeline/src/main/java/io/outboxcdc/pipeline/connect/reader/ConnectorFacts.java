@@ -4,7 +4,6 @@ import io.outboxcdc.pipeline.Reading;
 import io.outboxcdc.pipeline.check.Facts;
 import io.outboxcdc.pipeline.connect.ConnectClient;
 import io.outboxcdc.pipeline.connect.ReportedState;
-import io.outboxcdc.pipeline.connect.RunState;
 import io.outboxcdc.pipeline.connect.TaskFailure;
 import io.outboxcdc.pipeline.connect.offset.Divergence;
 import io.outboxcdc.pipeline.connect.offset.StoredOffset;
@@ -28,18 +27,9 @@ import java.util.stream.Collectors;
 public record ConnectorFacts(
         String name,
         String version,
-        String state,
-        List<Task> tasks,
+        ReportedState reported,
         Map<String, String> config,
         Reading<Optional<StoredOffset>> offset) {
-
-    /** The advice for a connector that {@linkplain ReportedState#awaitsWorker awaits a worker}. */
-    public static final String AWAIT_WORKER =
-            "After a worker has left its group, as it does in a Kafka outage, Connect delays the assignment by up to"
-                    + " scheduled.rebalance.max.delay.ms (5 minutes by default). Check that the workers run, and wait: a restart of the connector does not help."
-                    + " To shorten the next wait, lower that setting on the workers.";
-
-    public record Task(int id, String state, Optional<TaskFailure> failure) {}
 
     /** The connectors that a name stands for: that connector, then its shards. */
     public static List<ConnectorFacts> withShards(Map<String, ConnectorFacts> all, String name) {
@@ -78,7 +68,7 @@ public record ConnectorFacts(
     public Facts.Connector forChecks() {
         return new Facts.Connector(
                 name,
-                state,
+                reported.connector().name(),
                 version,
                 pipeline(),
                 storedOffset().flatMap(StoredOffset::deliveryGuard),
@@ -86,15 +76,6 @@ public record ConnectorFacts(
                         .flatMap(stored -> stored.safeguardsOff().stream())
                         .map(Safeguard::name)
                         .collect(Collectors.toSet()));
-    }
-
-    public ReportedState reported() {
-        return ReportedState.of(state, tasks.stream().map(Task::state).toList());
-    }
-
-    /** Whether the connector and its tasks are RUNNING. */
-    public boolean saysRunning() {
-        return reported().isRunning();
     }
 
     /** The advice for a connector whose task runs without it, and reads the slot. */
@@ -131,18 +112,12 @@ public record ConnectorFacts(
         return storedOffset().flatMap(StoredOffset::divergence);
     }
 
-    public List<Task> failedTasks() {
-        return tasks.stream()
-                .filter(task -> RunState.of(task.state()) == RunState.FAILED)
-                .toList();
-    }
-
     public Optional<TaskFailure> firstFailure() {
-        return failedTasks().stream().flatMap(task -> task.failure().stream()).findFirst();
+        return reported.taskFailure();
     }
 
     @Override
     public String toString() {
-        return "connector " + name + " " + state + " " + tasks;
+        return name + ": " + reported.states();
     }
 }

@@ -1,6 +1,8 @@
 package io.outboxcdc.pipeline.connect.reader;
 
 import io.outboxcdc.pipeline.Reading;
+import io.outboxcdc.pipeline.connect.ReportedState;
+import io.outboxcdc.pipeline.connect.RunState;
 import io.outboxcdc.pipeline.connect.offset.Gap;
 import io.outboxcdc.pipeline.connect.offset.StoredOffset;
 import io.outboxcdc.pipeline.connect.offset.WorkerSettings;
@@ -235,8 +237,11 @@ class OffsetCacheTest {
         return new ConnectorFacts(
                 "outbox",
                 "",
-                state,
-                List.of(new ConnectorFacts.Task(0, state, Optional.empty())),
+                new ReportedState(
+                        "outbox",
+                        RunState.of(state),
+                        "",
+                        List.of(new ReportedState.Task(0, RunState.of(state), "", "", Optional.empty()))),
                 config,
                 Reading.unknown(""));
     }

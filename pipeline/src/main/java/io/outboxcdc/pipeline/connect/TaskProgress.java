@@ -1,4 +1,4 @@
-package io.outboxcdc.operations.deploy;
+package io.outboxcdc.pipeline.connect;
 
 import java.util.Optional;
 import java.util.function.Supplier;

@@ -1,5 +1,6 @@
-package io.outboxcdc.stack;
+package io.outboxcdc.pipeline.connect;
 
+import io.outboxcdc.pipeline.operation.OperationException;
 import org.junit.jupiter.api.Test;
 
 import java.util.List;
@@ -8,7 +9,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatCode;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
-class ConnectorStatusTest {
+class FailureReportTest {
 
     private static final String TRACE = """
             a.Outer: it went wrong
@@ -22,11 +23,14 @@ class ConnectorStatusTest {
 
     @Test
     void theFirstLineIsTheInnermostCause() {
-        ConnectorStatus status = new ConnectorStatus(
-                "orders", "RUNNING", "w", "", List.of(new ConnectorStatus.Task(0, "FAILED", "w", TRACE)));
+        ReportedState status = new ReportedState(
+                "orders",
+                RunState.RUNNING,
+                "",
+                List.of(new ReportedState.Task(0, RunState.FAILED, "w", TRACE, TaskFailure.of(TRACE))));
 
         assertThatThrownBy(status::throwIfFailed)
-                .isInstanceOf(StackException.class)
+                .isInstanceOf(OperationException.class)
                 .hasMessageStartingWith(
                         "Task 0 of connector orders failed: Inner: the slot is in use" + System.lineSeparator())
                 .hasMessageContaining("a.Outer")
@@ -36,18 +40,21 @@ class ConnectorStatusTest {
     @Test
     void aTraceWithoutCausesIsItsOwnRootCause() {
         assertThatThrownBy(
-                        new ConnectorStatus("c", "FAILED", "w", "java.io.Only: password=hush", List.of())
+                        new ReportedState("c", RunState.FAILED, "java.io.Only: password=hush", List.of())
                                 ::throwIfFailed)
                 .hasMessageStartingWith("Connector c failed: Only: password=***")
                 .hasMessageNotContaining("hush");
-        assertThatThrownBy(new ConnectorStatus("c", "FAILED", "w", "", List.of())::throwIfFailed)
+        assertThatThrownBy(new ReportedState("c", RunState.FAILED, "", List.of())::throwIfFailed)
                 .hasMessageContaining("no stack trace was given");
     }
 
     @Test
     void runningComponentsAreNoFailure() {
-        ConnectorStatus status = new ConnectorStatus(
-                "orders", "RUNNING", "w", "", List.of(new ConnectorStatus.Task(0, "UNASSIGNED", "w", "")));
+        ReportedState status = new ReportedState(
+                "orders",
+                RunState.RUNNING,
+                "",
+                List.of(new ReportedState.Task(0, RunState.UNASSIGNED, "w", "", TaskFailure.of(""))));
 
         assertThat(status.hasFailed()).isFalse();
         assertThat(status.isRunning()).isFalse();
@@ -57,7 +64,7 @@ class ConnectorStatusTest {
 
     @Test
     void aConnectorWithoutATaskDoesNotRun() {
-        ConnectorStatus status = new ConnectorStatus("orders", "RUNNING", "w", "", List.of());
+        ReportedState status = new ReportedState("orders", RunState.RUNNING, "", List.of());
 
         assertThat(status.isRunning()).isFalse();
         assertThat(status.states()).isEqualTo("connector RUNNING, no task");

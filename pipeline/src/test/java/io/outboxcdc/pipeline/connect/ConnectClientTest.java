@@ -1,6 +1,7 @@
-package io.outboxcdc.stack;
+package io.outboxcdc.pipeline.connect;
 
 import com.sun.net.httpserver.HttpServer;
+import io.outboxcdc.pipeline.operation.OperationException;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
@@ -14,13 +15,15 @@ import java.time.Duration;
 import java.util.ArrayDeque;
 import java.util.Deque;
 import java.util.List;
+import java.util.Map;
+import java.util.Optional;
 import java.util.concurrent.CopyOnWriteArrayList;
 
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 /** Tests the client against canned responses that a real worker gives only rarely. */
-class ConnectRestTest {
+class ConnectClientTest {
 
     private record Answer(int status, String body) {}
 
@@ -28,7 +31,7 @@ class ConnectRestTest {
     private final List<String> requests = new CopyOnWriteArrayList<>();
     private final List<String> logins = new CopyOnWriteArrayList<>();
     private HttpServer server;
-    private ConnectRest rest;
+    private ConnectClient rest;
 
     @BeforeEach
     void start() throws IOException {
@@ -43,7 +46,7 @@ class ConnectRestTest {
             exchange.close();
         });
         server.start();
-        rest = new ConnectRest(
+        rest = new ConnectClient(
                 URI.create("http://127.0.0.1:" + server.getAddress().getPort() + "/"));
     }
 
@@ -70,7 +73,7 @@ class ConnectRestTest {
         answers.add(new Answer(200, "{}"));
         answers.add(new Answer(500, "{\"message\": \"Request timed out\"}"));
 
-        rest.setOffsets("orders", "{}");
+        rest.send("PATCH", "/connectors/orders/offsets", Map.of());
         assertThat(requests).hasSize(3).containsOnly("PATCH /connectors/orders/offsets");
 
         assertThatThrownBy(() -> rest.deleteOffsets("orders")).hasMessageContaining("HTTP 500");
@@ -81,8 +84,8 @@ class ConnectRestTest {
     void aNameThatIsTakenIsRefusedAtOnce() {
         answers.add(new Answer(409, "{\"message\": \"Connector orders already exists\"}"));
 
-        assertThatThrownBy(() -> rest.createStopped("orders", "{}"))
-                .isInstanceOf(StackException.class)
+        assertThatThrownBy(() -> rest.createStopped("orders", Map.of()))
+                .isInstanceOf(ConnectRestException.class)
                 .hasMessageContaining("Connector orders already exists");
         assertThat(requests).containsExactly("POST /connectors");
     }
@@ -90,11 +93,14 @@ class ConnectRestTest {
     @Test
     void aLoginGoesWithEachRequestAndARefusedOneIsNamed() {
         answers.add(new Answer(401, ""));
-        ConnectRest other = new ConnectRest(
-                URI.create("http://127.0.0.1:" + server.getAddress().getPort()), "deployer", "secret");
+        ConnectClient other = new ConnectClient(
+                URI.create("http://127.0.0.1:" + server.getAddress().getPort()),
+                Optional.of("deployer"),
+                Optional.of("secret"),
+                ConnectClient.CHANGE_TIMEOUT);
 
-        assertThatThrownBy(other::connectors)
-                .isInstanceOf(StackException.class)
+        assertThatThrownBy(other::names)
+                .isInstanceOf(ConnectRestException.class)
                 .hasMessageContaining("authentication failed");
         assertThat(logins).containsExactly("Basic ZGVwbG95ZXI6c2VjcmV0");
     }
@@ -119,7 +125,7 @@ class ConnectRestTest {
         answers.add(new Answer(400, "{\"error_code\": 400, \"message\": \"slot.name is missing\"}"));
 
         assertThatThrownBy(() -> rest.put("orders", "{}"))
-                .isInstanceOf(StackException.class)
+                .isInstanceOf(ConnectRestException.class)
                 .hasMessageContaining("refused PUT /connectors/orders/config (HTTP 400): slot.name is missing");
     }
 
@@ -128,7 +134,7 @@ class ConnectRestTest {
         answers.add(new Answer(500, ""));
 
         assertThatThrownBy(() -> rest.put("orders", "{}"))
-                .isInstanceOf(StackException.class)
+                .isInstanceOf(ConnectRestException.class)
                 .hasMessageContaining("(HTTP 500): no reason given");
     }
 
@@ -138,17 +144,17 @@ class ConnectRestTest {
         answers.add(new Answer(200, status("UNASSIGNED")));
         answers.add(new Answer(200, status("RUNNING")));
 
-        ConnectorStatus status = rest.awaitRunning("orders", Duration.ofSeconds(10));
+        new TaskWait(rest, "orders", Duration.ofSeconds(10)).untilRunning();
 
-        assertThat(status.tasks()).extracting(ConnectorStatus.Task::state).containsExactly("RUNNING");
+        assertThat(requests).hasSize(3);
     }
 
     @Test
     void aTimeoutReportsTheLastStatus() {
         answers.add(new Answer(200, status("UNASSIGNED")));
 
-        assertThatThrownBy(() -> rest.awaitRunning("orders", Duration.ofSeconds(1)))
-                .isInstanceOf(StackException.class)
+        assertThatThrownBy(new TaskWait(rest, "orders", Duration.ofSeconds(1))::untilRunning)
+                .isInstanceOf(OperationException.class)
                 .hasMessage("Connector orders is not running after 1 s: connector RUNNING, task 0 UNASSIGNED.");
     }
 
@@ -191,8 +197,8 @@ class ConnectRestTest {
         server.stop(0);
 
         assertThat(rest.isReady()).isFalse();
-        assertThatThrownBy(rest::connectors)
-                .isInstanceOf(StackException.class)
+        assertThatThrownBy(rest::names)
+                .isInstanceOf(ConnectRestException.class)
                 .hasMessageContaining("does not answer: connection refused")
                 .hasMessageContaining("127.0.0.1:" + server.getAddress().getPort());
     }
@@ -200,7 +206,7 @@ class ConnectRestTest {
     @Test
     void aConfigurationThatIsNotJsonIsRefusedWithoutQuotingIt() {
         assertThatThrownBy(() -> rest.put("orders", "{\"database.password\": secret}"))
-                .isInstanceOf(StackException.class)
+                .isInstanceOf(OperationException.class)
                 .hasMessageStartingWith("The configuration is not JSON")
                 .hasMessageNotContaining("secret");
         assertThatThrownBy(() -> rest.put("orders", "[]")).hasMessage("The configuration is not a JSON object.");

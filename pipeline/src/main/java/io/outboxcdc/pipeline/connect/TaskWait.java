@@ -1,11 +1,7 @@
-package io.outboxcdc.operations.deploy;
+package io.outboxcdc.pipeline.connect;
 
 import io.outboxcdc.pipeline.Poll;
 import io.outboxcdc.pipeline.check.finding.CommandHints;
-import io.outboxcdc.pipeline.connect.ConnectClient;
-import io.outboxcdc.pipeline.connect.ConnectRestException;
-import io.outboxcdc.pipeline.connect.ReportedState;
-import io.outboxcdc.pipeline.connect.TaskFailure;
 import io.outboxcdc.pipeline.operation.OperationException;
 import io.outboxcdc.pipeline.postgres.DatabaseAddress;
 import io.outboxcdc.pipeline.postgres.catalog.CatalogReader;
@@ -15,16 +11,32 @@ import java.sql.Connection;
 import java.sql.SQLException;
 import java.time.Duration;
 import java.util.Optional;
+import java.util.function.Consumer;
 import java.util.function.Function;
 import java.util.function.Supplier;
 
-/** Waits for a connector's task. Connect reports RUNNING as soon as it starts a task, and for a while after one has died. */
-record TaskWait(ConnectClient connect, String name, Duration limit) {
+/**
+ * Waits for a connector's task. Connect reports RUNNING as soon as it starts a task, and for a while after one has died.
+ *
+ * @param onFailure throws the error that ends a wait when the connector or its task has failed
+ */
+public record TaskWait(ConnectClient connect, String name, Duration limit, Consumer<ReportedState> onFailure) {
 
     private static final Duration STEADY = Duration.ofSeconds(2);
 
+    /** A wait whose failure gives the root cause, and refers to {@code doctor}. */
+    public TaskWait(ConnectClient connect, String name, Duration limit) {
+        this(connect, name, limit, state -> {
+            String cause = state.failure()
+                    .map(failure -> ": " + failure.cause().replaceFirst("\\.$", ""))
+                    .orElse("");
+            throw new OperationException(CommandHints.ofConnector(name)
+                    .complete("Connector " + name + " has failed" + cause + ". For the fix, run outboxctl doctor."));
+        });
+    }
+
     /** Reads one property of a slot; empty if it has none. */
-    static Supplier<Optional<?>> ofSlot(
+    public static Supplier<Optional<?>> ofSlot(
             DatabaseAddress database, String slot, Function<ReplicationSlot, Optional<?>> property) {
         return () -> {
             try (Connection connection = database.connect()) {
@@ -36,7 +48,7 @@ record TaskWait(ConnectClient connect, String name, Duration limit) {
     }
 
     /** Runs {@code cause}, and returns whether the observed value then changes in time. Fails if the task fails. */
-    boolean untilChanged(Supplier<Optional<?>> observed, Runnable cause) {
+    public boolean untilChanged(Supplier<Optional<?>> observed, Runnable cause) {
         Optional<?> before = observed.get();
         cause.run();
         untilRunning();
@@ -49,7 +61,7 @@ record TaskWait(ConnectClient connect, String name, Duration limit) {
     }
 
     /** Returns whether the running task advances the position in time. Fails if the task fails. */
-    boolean untilProgress(Supplier<Optional<?>> position) {
+    public boolean untilProgress(Supplier<Optional<?>> position) {
         untilRunning();
         TaskProgress progress = new TaskProgress(position, this::storedOffset);
         return Poll.until(() -> isRunning() && progress.hasAdvanced(), limit);
@@ -59,7 +71,7 @@ record TaskWait(ConnectClient connect, String name, Duration limit) {
      * Returns whether the task keeps running for a moment with one {@code connection}. A failing task stores its last offset and
      * disconnects before Connect reports the failure, so progress alone does not show that it is alive.
      */
-    boolean untilSteady(Supplier<Optional<?>> connection) {
+    public boolean untilSteady(Supplier<Optional<?>> connection) {
         return Poll.until(
                 () -> {
                     Optional<?> first = connection.get();
@@ -69,10 +81,10 @@ record TaskWait(ConnectClient connect, String name, Duration limit) {
                 limit);
     }
 
-    void untilRunning() {
+    public void untilRunning() {
         if (!Poll.until(this::isRunning, limit)) {
             throw new OperationException(
-                    "Connector %s is not running after %d s: %s.".formatted(name, limit.toSeconds(), state()));
+                    "Connector %s is not running after %d s: %s.".formatted(name, limit.toSeconds(), state().states()));
         }
     }
 
@@ -87,22 +99,12 @@ record TaskWait(ConnectClient connect, String name, Duration limit) {
     private boolean isRunning() {
         ReportedState state = state();
         if (state.hasFailed()) {
-            throw new OperationException(CommandHints.ofConnector(name)
-                    .complete("Connector " + name + " has failed" + cause() + ". For the fix, run outboxctl doctor."));
+            onFailure.accept(state);
         }
         return state.isRunning();
     }
 
-    private String cause() {
-        return connect.status(name).stream()
-                .flatMap(status -> status.findValuesAsText("trace").stream())
-                .flatMap(trace -> TaskFailure.of(trace).stream())
-                .findFirst()
-                .map(failure -> ": " + failure.cause().replaceFirst("\\.$", ""))
-                .orElse("");
-    }
-
     private ReportedState state() {
-        return connect.status(name).map(ReportedState::of).orElse(ReportedState.ABSENT);
+        return connect.status(name).orElse(ReportedState.ABSENT);
     }
 }

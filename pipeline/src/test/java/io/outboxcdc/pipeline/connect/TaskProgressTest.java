@@ -1,4 +1,4 @@
-package io.outboxcdc.operations.deploy;
+package io.outboxcdc.pipeline.connect;
 
 import org.junit.jupiter.api.Test;
 

@@ -1,4 +1,4 @@
-package io.outboxcdc.operations.deploy;
+package io.outboxcdc.pipeline.connect;
 
 import com.fasterxml.jackson.databind.JsonNode;
 
@@ -10,9 +10,9 @@ import java.util.Set;
 import java.util.TreeMap;
 
 /** A worker's validation of a configuration: the keys that its plugins declare, and the errors by key. */
-record ConfigCheck(Set<String> knownKeys, Map<String, List<String>> problems) {
+public record ConfigCheck(Set<String> knownKeys, Map<String, List<String>> problems) {
 
-    static ConfigCheck of(JsonNode configs) {
+    public static ConfigCheck of(JsonNode configs) {
         ConfigCheck check = new ConfigCheck(new HashSet<>(), new TreeMap<>());
         for (JsonNode key : configs) {
             check.knownKeys.add(key.at("/definition/name").asText());
