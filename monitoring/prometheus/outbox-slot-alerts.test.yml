@@ -1758,5 +1758,5 @@ tests:
               database: shop
               slot: outbox
             exp_annotations:
-              summary: "The recovery service is gone (database shop, slot outbox)"
+              summary: "Unattended recovery is not running (database shop, slot outbox)"
               runbook_url: docs/how-to/react-to-a-slot-alert.md#outboxrecoveryservicegone

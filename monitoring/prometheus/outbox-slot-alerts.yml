@@ -311,7 +311,7 @@ groups:
         labels:
           severity: warning
         annotations:
-          summary: The recovery service is gone (database {{ $labels.database }}, slot {{ $labels.slot }})
+          summary: Unattended recovery is not running (database {{ $labels.database }}, slot {{ $labels.slot }})
           runbook_url: docs/how-to/react-to-a-slot-alert.md#outboxrecoveryservicegone
       - alert: OutboxFailoverNotReady
         expr: '(outbox_slot_failover_ready == 0) or (max without (alertname, alertstate, severity) (ALERTS{alertname="OutboxFailoverNotReady", alertstate="firing"}) and on (database, slot) max by (database, slot) (outbox_slot_state{state="UNKNOWN"}) == 1)'

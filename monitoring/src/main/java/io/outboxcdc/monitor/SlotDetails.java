@@ -82,16 +82,28 @@ record SlotDetails(HealthSample healthSample, List<Measurement> measurements) {
 
     /** After some faults, events can still be missing although the slot is healthy again. */
     private static Diagnosis ofEnded(AlertRule rule, SlotStatus slot) {
-        String missed = slot.observation().usesDebeziumServer()
-                ? "Events may be missing unless they were replayed. " + DebeziumServerAdvice.RECOVER
-                : "Events may be missing, including some from before this alert. Run outboxctl verify without --since"
-                        + " and replay the lost events. Add --at-least-once if events were already replayed.";
         boolean lost = Fault.of(rule).losesEvents() && Fault.of(rule) != Fault.MISSING_EVENTS;
-        return stating(lost && slot.expected().servesOutbox() ? missed : "")
+        return stating(lost && slot.expected().servesOutbox() ? afterLoss(slot) : "")
                 .with(FINDING, "Now: " + slot.finding().describe())
                 .with(FINDING, retainedWal(slot))
                 .with(FINDING, slot.nextLimit().map(Forecast.Event::describe))
                 .with(slot.finding().remedy());
+    }
+
+    private static String afterLoss(SlotStatus slot) {
+        Observation sample = slot.observation();
+        if (sample.usesDebeziumServer()) {
+            return "Events may be missing unless they were replayed. " + DebeziumServerAdvice.RECOVER;
+        }
+        // Only a registered slot records that it has skipped events.
+        boolean replayed = sample.registration().isPresent()
+                && !sample.isReplayPending()
+                && sample.recovery().isEmpty()
+                && slot.finding().state().flows();
+        return replayed
+                ? "No replay is pending. Run outboxctl verify to confirm that no event is missing."
+                : "Events may be missing, including some from before this alert. Run outboxctl verify without --since"
+                        + " and replay the lost events. Add --at-least-once if events were already replayed.";
     }
 
     private Diagnosis ofFiring(AlertRule rule, SlotStatus slot) {
@@ -136,14 +148,14 @@ record SlotDetails(HealthSample healthSample, List<Measurement> measurements) {
     private static Optional<String> recoveryServiceStep(SlotStatus slot) {
         Observation sample = slot.observation();
         if (skipsEvents(slot) && sample.recoveryService().isPresent() && sample.isKafkaDown()) {
-            return Optional.of("Restore Kafka, which is unreachable. The recovery service is waiting for it.");
+            return Optional.of("Restore Kafka, which is unreachable. The unattended recovery is waiting for it.");
         }
         return whyServiceWaits(slot)
                 .filter(why -> skipsEvents(slot) && !EventIdFilter.namesEvent(why))
                 // The report can quote the task's failure.
                 .filter(why ->
                         sample.failure().filter(TaskFailure::mayNameEvent).isEmpty())
-                .map(why -> "Act on what the recovery service reports, because it is waiting: \"" + why + "\"");
+                .map(why -> "Act on what the unattended recovery reports, because it is waiting: \"" + why + "\"");
     }
 
     private static Optional<String> whyServiceWaits(SlotStatus slot) {

@@ -34,7 +34,7 @@ class AlertAdviceTest {
         assertThat(text(AlertRule.TASK_FAILED, OF_CONNECTOR, lost)).contains("slot recover");
         for (ServiceReport report : Set.of(ServiceReport.WATCHING, outdated)) {
             assertThat(text(AlertRule.TASK_FAILED, OF_CONNECTOR, lost.recoveryService(Optional.of(report))))
-                    .contains("SLOT_LOST", "Wait for the recovery service")
+                    .contains("SLOT_LOST", "Wait for the unattended recovery")
                     .doesNotContain("slot recover", "has not failed");
         }
     }

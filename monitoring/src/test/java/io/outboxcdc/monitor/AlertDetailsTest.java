@@ -125,6 +125,16 @@ class AlertDetailsTest {
         assertThat(said(healthy(), rule, SLOT, true)).contains("may be missing", "outboxctl verify", "Now: OK");
     }
 
+    @ParameterizedTest
+    @EnumSource(names = {"SLOT_MISSING", "SLOT_LOST", "OFFSET_GAP"})
+    void aResolvedAlertWarnsOfMissingEventsOnlyUntilTheyAreReplayed(AlertRule rule) {
+        assertThat(said(healthy().registered(0).replayPending(), rule, SLOT, true))
+                .contains("may be missing");
+        assertThat(said(healthy().registered(0), rule, SLOT, true))
+                .contains("outboxctl verify")
+                .doesNotContain("may be missing");
+    }
+
     @Test
     void aFailedTaskIsNotBlamedOnKafkaWhenOnlyTheMonitorCannotReachIt() {
         Map<String, String> connector = Map.of("cluster", "main", "connector", "outbox");

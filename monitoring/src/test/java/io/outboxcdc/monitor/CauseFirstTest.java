@@ -147,7 +147,7 @@ class CauseFirstTest {
     void aRecoveryServiceAtWorkIsLeftAlone(ServiceReport.Activity activity) throws Exception {
         watch(1, lostSlot(Optional.of(new ServiceReport(activity, ""))));
 
-        assertThat(firstLine()).containsSubsequence("slot outbox", "Next: Wait", "recovery service");
+        assertThat(firstLine()).containsSubsequence("slot outbox", "Next: Wait", "unattended recovery");
         assertThat(notification().text() + page()).doesNotContain("slot recover");
     }
 
@@ -199,7 +199,7 @@ class CauseFirstTest {
                 lostSlot(Optional.of(
                         new ServiceReport(ServiceReport.Activity.WAITING, "The task refused event private-1."))));
 
-        assertThat(firstLine()).contains("recovery service", "log");
+        assertThat(firstLine()).contains("unattended recovery", "log");
         assertThat(page().toString()).doesNotContain("private");
     }
 

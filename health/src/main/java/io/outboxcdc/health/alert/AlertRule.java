@@ -153,7 +153,8 @@ public enum AlertRule {
             Hold.NONE,
             "A task is failing repeatedly"),
     READER_MISSING(PAGE, is(Metric.READER_MISSING, 1), Hold.MINUTES_2, "No task reads the slot"),
-    RECOVERY_SERVICE_GONE(WARNING, is(Metric.RECOVERY_SERVICE_UP, 0), Hold.MINUTES_2, "The recovery service is gone"),
+    RECOVERY_SERVICE_GONE(
+            WARNING, is(Metric.RECOVERY_SERVICE_UP, 0), Hold.MINUTES_2, "Unattended recovery is not running"),
     FAILOVER_NOT_READY(WARNING, is(Metric.FAILOVER_READY, 0), Hold.MINUTES_5, "The slot would not survive a failover"),
     DEAD_LETTERS(WARNING, above(Metric.DEAD_LETTERS_RECENTLY, 0), Hold.NONE, "Rows went to the dead-letter topic"),
     DEAD_LETTERS_MANY(PAGE, above(Metric.DEAD_LETTERS_RECENTLY, 100), Hold.NONE, "The dead-letter rate is high"),

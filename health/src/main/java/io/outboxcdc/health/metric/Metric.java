@@ -42,7 +42,7 @@ public enum Metric {
     SPILL_ON_DISK_BYTES(Of.SLOT, "Current size of spill files; PostgreSQL 15 and later"),
     FAILOVER_READY(Of.SLOT, "0 if failover is required and the slot would not survive it"),
     READER_MISSING(Of.SLOT, "1 if a task is or should be running, but the slot is inactive"),
-    RECOVERY_SERVICE_UP(Of.SLOT, "Whether the recovery service watches the slot; only once it has been seen"),
+    RECOVERY_SERVICE_UP(Of.SLOT, "Whether an unattended recovery watches the slot; only once it has been seen"),
     HEARTBEAT_AGE_SECONDS(Of.SLOT, "Age of the latest heartbeat visible to a read_committed consumer"),
     HEARTBEAT_OVERDUE_SECONDS(Of.SLOT, "Age of that heartbeat beyond the heartbeat interval"),
     DEAD_LETTERS(Kind.COUNTER, Of.SLOT, "Dead letters since monitoring began"),

@@ -103,7 +103,7 @@ public record Observation(
     }
 
     /** Empty on a standby, whose copy may be outdated. */
-    Optional<SlotRegistration> registration() {
+    public Optional<SlotRegistration> registration() {
         return server.value()
                 .filter(facts -> !facts.inRecovery())
                 .map(facts -> facts.registered().get(expected.slot()));

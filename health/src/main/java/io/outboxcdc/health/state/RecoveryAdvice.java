@@ -29,10 +29,10 @@ public final class RecoveryAdvice {
                 sample.registration().filter(SlotRegistration::recovering).isPresent();
         return service(sample)
                 .map(service -> switch (service.activity()) {
-                    case RECOVERING -> "Wait for the recovery service, which is recovering the slot.";
+                    case RECOVERING -> "Wait for the unattended recovery, which is running.";
                     case WATCHING ->
-                        "Wait for the recovery service, which watches this slot. Read its log if events do not flow within five minutes.";
-                    case WAITING -> "The recovery service continues once the reason in its log is removed.";
+                        "Wait for the unattended recovery, which watches this slot. Read its log if events do not flow within five minutes.";
+                    case WAITING -> "The unattended recovery continues once the reason in its log is removed.";
                 })
                 .orElse(running ? "Wait for the recovery that is running." : manual);
     }

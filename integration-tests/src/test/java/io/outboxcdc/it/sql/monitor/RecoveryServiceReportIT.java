@@ -44,7 +44,7 @@ class RecoveryServiceReportIT extends EachPostgresVersion {
                 try {
                     eventually(() -> assertThat(step(monitor))
                             .as(service::everything)
-                            .contains("recovery service", "has not failed")
+                            .contains("unattended recovery", "has not failed")
                             .doesNotContain("slot recover"));
                 } finally {
                     service.kill();
