@@ -3,10 +3,8 @@ package io.outboxcdc.health.state;
 /** Replaces advice that needs Kafka or Connect. */
 public final class DebeziumServerAdvice {
 
-    private static final String PAGE = "docs/how-to/use-rabbitmq-or-nats.md";
-
-    public static final String RECOVER = "Follow " + PAGE + "#recover-a-slot.";
-    public static final String REDRIVE = "Follow " + PAGE + "#redrive-a-dead-letter.";
+    public static final String RECOVER = "Follow docs/how-to/use-rabbitmq-or-nats.md#recover-a-slot.";
+    public static final String REDRIVE = "Follow docs/how-to/use-rabbitmq-or-nats.md#redrive-a-dead-letter.";
 
     private DebeziumServerAdvice() {}
 

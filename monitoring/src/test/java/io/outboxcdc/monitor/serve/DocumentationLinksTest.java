@@ -32,7 +32,11 @@ class DocumentationLinksTest {
     private static final Pattern LINK = Pattern.compile("<(?:a href|img src)=\"([^\"]+)\"");
     private static final Pattern POINTER =
             Pattern.compile("(?<!\"/|\\w/)\\b(?:(?:docs|sql)/[\\w/-]+\\.md(?:#[\\w-]+)?|docs/decisions/\\d+)");
-    private static final String SOURCES = ".*\\.(java|sql|xml|yml|json|properties|js|html|sh)|Dockerfile|build|run";
+    private static final String SOURCES = "(?!.*\\.(md|png|zip|jar|gz|log)$).*";
+
+    /** An anchor that is appended to a page's name cannot be followed. */
+    private static final Pattern SPLIT_POINTER =
+            Pattern.compile("(?:\\+|\\|\\|)\\s*[\"']#(?!token=)[a-z0-9]|%s#[a-z]+-");
 
     private final Map<Path, String> rendered = new HashMap<>();
 
@@ -45,6 +49,22 @@ class DocumentationLinksTest {
     @Test
     void everyPageThatCodeOrConfigurationNamesExists() throws IOException {
         assertThat(brokenPointers(HOME)).isEmpty();
+    }
+
+    @Test
+    void noProgramAppendsAnAnchorToAPage() throws IOException {
+        assertThat(splitPointers(HOME)).isEmpty();
+    }
+
+    @Test
+    void aPointerIsFollowedInAnyFile(@TempDir Path home) throws IOException {
+        for (String name : List.of(".env", "a.csv", "a.service", "script")) {
+            Files.writeString(home.resolve(name), "# See " + Manual.RUNBOOK);
+        }
+        Files.writeString(home.resolve("A.java"), "String link = PAGE\n + \"#a-b\";");
+
+        assertThat(brokenPointers(home)).hasSize(4);
+        assertThat(splitPointers(home)).containsExactly(Path.of("A.java"));
     }
 
     /** Users' own alert rules link to these sections of the runbook, in a checkout or in the monitor. */
@@ -102,6 +122,20 @@ class DocumentationLinksTest {
         return broken;
     }
 
+    private static List<Path> splitPointers(Path home) throws IOException {
+        List<Path> split = new ArrayList<>();
+        for (Path source : files(home, SOURCES)) {
+            Path name = home.relativize(source);
+            if (!name.toString().contains("src/test/")
+                    && SPLIT_POINTER
+                            .matcher(Files.readString(source, StandardCharsets.ISO_8859_1))
+                            .find()) {
+                split.add(name);
+            }
+        }
+        return split;
+    }
+
     private boolean resolves(Path page, URI link) throws IOException {
         if (link.isAbsolute()) {
             return true;
@@ -138,8 +172,9 @@ class DocumentationLinksTest {
         return found;
     }
 
-    /** Test fixtures name pages of earlier releases on purpose. */
+    /** Test fixtures name pages of earlier releases on purpose. Other hidden entries belong to git and to editors. */
     private static boolean isCurrentSource(Path entry) {
-        return !entry.getFileName().toString().matches("\\.(?!ci$).*|target") && !entry.endsWith("src/test/resources");
+        return !entry.getFileName().toString().matches("\\.(?!(ci|env|github)$).*|target")
+                && !entry.endsWith("src/test/resources");
     }
 }

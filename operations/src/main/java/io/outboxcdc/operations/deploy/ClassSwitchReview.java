@@ -12,7 +12,6 @@ import java.util.function.Supplier;
 
 /** What the worker's Debezium version means for an update from Debezium's connector class to {@code OutboxConnector}. */
 record ClassSwitchReview(Pipeline running, Pipeline next) {
-    private static final String GUIDE = "docs/how-to/switch-from-the-stock-router.md";
 
     /** The suppliers read {@code /connector-plugins} and the connector's offsets. Other updates call neither. */
     List<Finding> findings(Supplier<JsonNode> plugins, Supplier<JsonNode> offsets) {
@@ -26,8 +25,8 @@ record ClassSwitchReview(Pipeline running, Pipeline next) {
                     "worker",
                     "OutboxConnector cannot start on the worker's Debezium " + debezium
                             + ", so this update would stop delivery",
-                    "Upgrade to Debezium 3.2 or later, or switch only the router: " + GUIDE
-                            + "#keep-debeziums-connector-class"));
+                    "Upgrade to Debezium 3.2 or later, or switch only the router:"
+                            + " docs/how-to/switch-from-the-stock-router.md#keep-debeziums-connector-class"));
         }
         // An idle connector keeps the offset of the version that it was upgraded from.
         if (debezium.areBefore(3, 7) || lacksRowCount(new ConnectorOffsets(offsets.get()))) {
@@ -36,7 +35,8 @@ record ClassSwitchReview(Pipeline running, Pipeline next) {
                     "connector.class",
                     "an offset from Debezium before 3.7 does not count the rows at its position: the switch can duplicate the last event,"
                             + " or the last rows of a COPY, even with exactly-once",
-                    "Check that consumers deduplicate on the id header: " + GUIDE + "#check-your-debezium-version"));
+                    "Check that consumers deduplicate on the id header:"
+                            + " docs/how-to/switch-from-the-stock-router.md#check-your-debezium-version"));
         }
         return List.of();
     }
