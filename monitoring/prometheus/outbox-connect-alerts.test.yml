@@ -18,7 +18,7 @@ tests:
               task: "0"
             exp_annotations:
               summary: "Kafka rejected records from the connector (connector outbox)"
-              runbook_url: docs/how-to/monitoring.md#outboxrecordsrefused
+              runbook_url: docs/how-to/react-to-a-slot-alert.md#outboxrecordsrefused
   - name: OutboxRecordsRefused does not fire for ever on one old error, nor on a task that began anew
     interval: 1m
     input_series:
@@ -57,7 +57,7 @@ tests:
               task: "0"
             exp_annotations:
               summary: "Kafka Connect permanently dropped records (connector outbox)"
-              runbook_url: docs/how-to/monitoring.md#outboxrecordsskipped
+              runbook_url: docs/how-to/react-to-a-slot-alert.md#outboxrecordsskipped
   - name: OutboxRecordsSkipped does not fire on rows that the router made dead letters or dropped by rule
     interval: 1m
     input_series:
@@ -95,7 +95,7 @@ tests:
               status: paused
             exp_annotations:
               summary: "The connector is not running (connector outbox, status paused)"
-              runbook_url: docs/how-to/monitoring.md#outboxconnectornotrunning
+              runbook_url: docs/how-to/react-to-a-slot-alert.md#outboxconnectornotrunning
   - name: OutboxConnectorNotRunning does not fire while a connector moves to another worker
     interval: 1m
     input_series:
@@ -125,7 +125,7 @@ tests:
               severity: warning
             exp_annotations:
               summary: "No Connect worker serves metrics"
-              runbook_url: docs/how-to/monitoring.md#outboxworkersilent
+              runbook_url: docs/how-to/react-to-a-slot-alert.md#outboxworkersilent
   - name: OutboxWorkerSilent does not fire while one of two workers is restarted, nor on a worker without tasks
     interval: 1m
     input_series:

@@ -22,7 +22,8 @@ class TutorialIT {
 
     @Test
     void eachStepGivesTheResultThatTheTutorialDescribes() throws Exception {
-        List<String> steps = DocumentedBlocks.of("docs/tutorial/first-event.md", "sh");
+        String page = DocumentedBlocks.text("docs/tutorial/first-event.md");
+        List<String> steps = DocumentedBlocks.in(page.substring(0, page.indexOf("## Run in containers")), "sh");
         assertThat(steps).hasSize(5).startsWith("./outboxctl up\n");
 
         Outboxctl up = Outboxctl.spawn(Map.of(), "up");

@@ -16,7 +16,6 @@ import org.junit.jupiter.params.provider.ValueSource;
 import java.io.IOException;
 import java.net.InetAddress;
 import java.net.ServerSocket;
-import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.Arrays;
@@ -81,8 +80,8 @@ class ConnectMetricsIT {
                 "monitoring/prometheus/outbox-connect-alerts.yml",
                 "docs/how-to/monitoring.md#monitor-the-worker"
             })
-    void everyMetricThatIsNamedIsProduced(String file) throws IOException {
-        Set<String> named = METRIC.matcher(Files.readString(TestHome.path().resolve(file)))
+    void everyMetricThatIsNamedIsProduced(String file) {
+        Set<String> named = METRIC.matcher(DocumentedBlocks.text(file))
                 .results()
                 .map(MatchResult::group)
                 .collect(Collectors.toCollection(TreeSet::new));

@@ -160,7 +160,7 @@ enum Option {
             "alert.incidents",
             Kind.SWITCH,
             "on",
-            "Send [incidents](#incidents) to the webhook and Alertmanager, instead of each alert."),
+            "Send [incidents](../how-to/monitoring.md#incidents) to the webhook and Alertmanager, instead of each alert."),
     ALERT_RUNBOOKS(
             "alert.runbook.url",
             Kind.TEXT,
@@ -192,7 +192,7 @@ enum Option {
             "",
             "Stop the connector when its slot is missing or lost, so that it cannot silently create a new one. If unset,"
                     + " stop only an outbox's connector of Debezium's class, unless its snapshot mode is always or"
-                    + " when_needed, or the recovery service takes over."),
+                    + " when_needed, or an unattended recovery takes over."),
     ACTION_TERMINATE(
             "action.terminate",
             Kind.SWITCH,

@@ -31,24 +31,23 @@ import static org.assertj.core.api.Assumptions.assumeThat;
 class PrometheusRulesTest {
 
     private static final Path FOLDER = Path.of("prometheus");
+    private static final String RUNBOOK = "docs/how-to/react-to-a-slot-alert.md";
     private static final String WRITE = "slot-monitor.write";
 
     private enum Rules {
-        OF_SLOTS("outbox-slot-alerts", "docs/how-to/react-to-a-slot-alert.md"),
-        OF_WORKERS("outbox-connect-alerts", "docs/how-to/monitoring.md#monitor-the-worker");
+        OF_SLOTS("outbox-slot-alerts"),
+        OF_WORKERS("outbox-connect-alerts");
 
         private final String file;
         private final String tests;
-        private final String runbook;
 
-        Rules(String name, String runbook) {
+        Rules(String name) {
             this.file = name + ".yml";
             this.tests = name + ".test.yml";
-            this.runbook = runbook;
         }
 
         String expected() {
-            return this == OF_SLOTS ? PrometheusRules.ofSlots(runbook) : PrometheusRules.ofWorkers(runbook);
+            return this == OF_SLOTS ? PrometheusRules.ofSlots(RUNBOOK) : PrometheusRules.ofWorkers(RUNBOOK);
         }
 
         /** The rules' names. */
@@ -85,10 +84,10 @@ class PrometheusRulesTest {
     @ParameterizedTest
     @EnumSource
     void everyRuleHasItsSectionInTheRunbook(Rules rules) throws IOException {
-        List<String> headings = Files.readAllLines(Path.of("..", rules.runbook));
+        List<String> headings = Files.readAllLines(Path.of("..", RUNBOOK));
 
         assertThat(headings)
-                .as("sections of %s", rules.runbook)
+                .as("sections of %s", RUNBOOK)
                 .containsAll(rules.names().stream().map(name -> "## " + name).toList());
     }
 

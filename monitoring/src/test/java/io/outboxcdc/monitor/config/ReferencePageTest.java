@@ -40,8 +40,8 @@ class ReferencePageTest {
     }
 
     @Test
-    void theTableOfMetricsIsWhatIsDeclared() throws IOException {
-        Map<List<String>, String> rowsByLabels = new LinkedHashMap<>();
+    void theListOfMetricsIsWhatIsDeclared() throws IOException {
+        Map<List<String>, String> namesByLabels = new LinkedHashMap<>();
         for (Metric metric : Metric.values()) {
             List<String> labels = metric.of().labels();
             List<String> shared = labels.stream()
@@ -49,19 +49,18 @@ class ReferencePageTest {
                     .toList();
             String own =
                     labels.stream().filter(label -> !shared.contains(label)).collect(Collectors.joining(","));
-            rowsByLabels.merge(
+            namesByLabels.merge(
                     shared,
-                    "| `%s%s` | %s |\n"
-                            .formatted(metric.queryName(), own.isEmpty() ? "" : "{" + own + "}", metric.help()),
-                    String::concat);
+                    "`%s%s`".formatted(metric.queryName(), own.isEmpty() ? "" : "{" + own + "}"),
+                    (first, next) -> first + ", " + next);
         }
-        StringBuilder tables = new StringBuilder();
-        rowsByLabels.forEach((labels, rows) -> tables.append("### %s\n\n| Metric | Meaning |\n| --- | --- |\n%s\n"
+        StringBuilder lists = new StringBuilder();
+        namesByLabels.forEach((labels, names) -> lists.append("### %s\n\n%s\n\n"
                 .formatted(
                         labels.isEmpty() ? "The monitor itself" : "By `" + String.join("` and `", labels) + "`",
-                        rows)));
+                        names)));
 
-        check("metrics", tables.toString());
+        check("metrics", lists.toString());
     }
 
     @Test
