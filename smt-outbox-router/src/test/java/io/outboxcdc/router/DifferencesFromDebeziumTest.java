@@ -27,7 +27,7 @@ import java.util.stream.Stream;
 import static org.assertj.core.api.Assertions.assertThat;
 
 /**
- * Holds {@code docs/how-to/switch-from-the-stock-router.md#differences} to what both routers do: each row of its tables about rows,
+ * Holds {@code docs/internals/stock-router.md} to what both routers do: each row of its tables about rows,
  * documents and records is a case here, by the text of its first column.
  */
 class DifferencesFromDebeziumTest {
@@ -416,7 +416,7 @@ class DifferencesFromDebeziumTest {
     }
 
     private static String page() throws IOException {
-        return Files.readString(Path.of("..", "docs", "how-to", "switch-from-the-stock-router.md"));
+        return Files.readString(Path.of("..", "docs", "internals", "stock-router.md"));
     }
 
     /** The second row is looked at: the first has left something behind. The same row twice is the same record. */

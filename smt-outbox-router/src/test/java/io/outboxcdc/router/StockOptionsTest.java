@@ -108,7 +108,7 @@ class StockOptionsTest {
 
     static Stream<Map<String, String>> listedOptions() throws IOException {
         return Pattern.compile("(?m)^\\| `([a-z.]+)=([^`]*)` \\|")
-                .matcher(Files.readString(Path.of("../docs/how-to/switch-from-the-stock-router.md")))
+                .matcher(Files.readString(Path.of("../docs/internals/stock-router.md")))
                 .results()
                 .map(row -> Map.of(row.group(1), row.group(2)));
     }

@@ -97,6 +97,29 @@ class SwitchedServicesIT {
     }
 
     @Test
+    void theMonitorRecoversALostSlotAsTheTablesOwner() throws Exception {
+        connector.follow("Switch");
+        connector.follow(SECTION);
+        connector.deploy(0);
+        String login =
+                DocumentedBlocks.in(StockConnector.GUIDE, SECTION, "properties").get(0);
+        try (Topics topics = new Topics(stack.bootstrapServers());
+                LoggedProcess monitor = monitor(Map.of("DBA_PASSWORD", "change-me"), login)) {
+            written.add(connector.insert("'a'"));
+            topics.await(TOPIC, written.get(0), SOON);
+            URI page = pageOf(monitor);
+            await().atMost(SOON).until(() -> states(page).equals(Map.of("debezium", "OK")));
+
+            dropSlot();
+            written.add(connector.insert("'b'"));
+            stack.connect().resume("shop");
+
+            topics.await(TOPIC, written.get(1), SOON);
+            assertThat(topics.idsOf(TOPIC)).isEqualTo(written);
+        }
+    }
+
+    @Test
     void eachOfSeveralSwitchedConnectorsIsWatched() throws Exception {
         connector.follow("Switch");
         connector.deploy(0);
@@ -171,12 +194,17 @@ class SwitchedServicesIT {
     }
 
     private LoggedProcess monitor(Map<String, String> variables) throws IOException {
+        return monitor(variables, "");
+    }
+
+    private LoggedProcess monitor(Map<String, String> variables, String options) throws IOException {
         Path folder = Files.createTempDirectory(home, "monitor");
-        Files.writeString(folder.resolve("monitor.properties"), "sample.interval=500ms\nhttp.port=0\n");
+        Files.writeString(folder.resolve("monitor.properties"), "sample.interval=500ms\nhttp.port=0\n" + options);
         Map<String, String> environment = new HashMap<>(login("outbox_monitor"));
         environment.putAll(variables);
         String jar = TestHome.path() + "/monitoring/target/slot-monitor.jar";
-        return LoggedProcess.start(folder, environment, LoggedProcess.JAVA, "-jar", jar, "monitor.properties");
+        return LoggedProcess.start(
+                folder, environment, LoggedProcess.JAVA, "-jar", jar, "monitor.properties", "--wal-volume", "50GB");
     }
 
     /** Waits for the first sample. */

@@ -26,8 +26,7 @@ public enum RelayOption {
             ConfigDef.Type.STRING,
             "outbox_relay",
             new NonEmptyString(),
-            "The role created by sql/65_polling.sql. Other roles are subject to row validation and cannot mark"
-                    + " invalid rows as published."),
+            "Other roles cannot mark invalid rows as published."),
     JDBC_PASSWORD("jdbc.password", ConfigDef.Type.PASSWORD, "", null, "Password of that role."),
     TABLE(
             "table",
@@ -40,27 +39,21 @@ public enum RelayOption {
             ConfigDef.Type.LIST,
             List.of("id", "aggregate_type", "aggregate_id", "event_type", "payload", "headers"),
             null,
-            "Comma-separated columns passed to the router. Match the connector's publication to get identical"
-                    + " dead letters."),
+            "Columns passed to the router."),
     NAME(
             "relay.name",
             ConfigDef.Type.STRING,
             "outbox",
             new NonEmptyString(),
-            "Transactional ids and groups begin with this name and -relay-. Shared by all instances for one outbox."),
+            "Prefix of transactional ids and groups. A copy of the database needs another."),
     GUARANTEE(
             "delivery.guarantee",
             ConfigDef.Type.STRING,
             "auto",
             ValidString.in("auto", "exactly-once", "at-least-once"),
-            "exactly-once, at-least-once, or auto: exactly-once except on brokers that can lose transactions. There, exactly-once"
-                    + " is refused."),
+            "exactly-once, at-least-once, or auto: exactly-once where the brokers are safe."),
     FIXED_BROKER(
-            MarkerDefect.OPTION,
-            ConfigDef.Type.STRING,
-            "",
-            null,
-            "The brokers' release, if it is a 4.3 or 4.4 that fixes KAFKA-20734. Allows transactions."),
+            MarkerDefect.OPTION, ConfigDef.Type.STRING, "", null, "The brokers' release, if it fixes KAFKA-20734."),
     ACCEPTED_DEFECT(
             MarkerDefect.ACCEPT_OPTION,
             ConfigDef.Type.STRING,
@@ -72,69 +65,53 @@ public enum RelayOption {
             ConfigDef.Type.STRING,
             "outbox",
             new NonEmptyString(),
-            "Equivalent of the connector's topic.prefix. Used only for cloudevents.headers."),
+            "The connector's topic.prefix, for CloudEvents."),
     POSITION_TOPIC(
             "position.topic",
             ConfigDef.Type.STRING,
             "outbox.relay",
             new NonEmptyString(),
-            "An empty topic whose committed offsets record the last published batch. Its id identifies the cluster, so do not"
-                    + " delete it."),
-    TOPICS_CREATE(
-            "topics.create",
-            ConfigDef.Type.BOOLEAN,
-            true,
-            null,
-            "Create missing topics. The dead-letter topic gets one partition and unlimited retention."),
+            "Records the last batch, and identifies the cluster. Do not delete it."),
+    TOPICS_CREATE("topics.create", ConfigDef.Type.BOOLEAN, true, null, "Creates missing topics."),
     TOPICS_REPLICAS(
             "topics.replication.factor",
             ConfigDef.Type.INT,
             0,
             Range.between(0, 32_767),
-            "Replicas of new topics. 0 means the brokers' default, but at least three if there are three brokers."),
+            "0 means the brokers' default, but at least three on three brokers."),
     BATCH_ROWS(
             "batch.max.rows",
             ConfigDef.Type.INT,
             2000,
             Range.between(1, 2_000),
-            "Maximum events per batch. Batches shrink if their offset metadata would exceed 4096" + " characters."),
+            "Maximum events per batch, up to 2000."),
     BATCH_BYTES(
             "batch.max.bytes",
             ConfigDef.Type.LONG,
             8_388_608L,
             Range.atLeast(1),
-            "A batch ends with the row that reaches this uncompressed size."),
+            "Uncompressed size that ends a batch."),
     POLL_MIN(
             "poll.interval.min.ms",
             ConfigDef.Type.LONG,
             25L,
             Range.between(1, 60_000),
-            "Minimum delay between polls when there is no backlog. Doubles after each empty poll."),
+            "Delay between polls; doubles while idle."),
     POLL_MAX(
             "poll.interval.max.ms",
             ConfigDef.Type.LONG,
             500L,
             Range.between(1, 60_000),
-            "Maximum delay between polls. Bounds latency when notifications are lost or disabled."),
+            "Bounds latency without notifications."),
     RETRY_MIN(
             "retry.interval.min.ms",
             ConfigDef.Type.LONG,
             1_000L,
             Range.atLeast(1),
-            "Initial backoff for an aggregate whose event failed. Doubles after each failure."),
+            "Initial backoff of a failed event."),
     RETRY_MAX("retry.interval.max.ms", ConfigDef.Type.LONG, 60_000L, Range.atLeast(1), "Maximum backoff."),
-    LEASE(
-            "lease.duration.ms",
-            ConfigDef.Type.LONG,
-            10_000L,
-            Range.atLeast(1_000),
-            "Time after which other instances take over an unresponsive instance's shards."),
-    RETENTION(
-            "retention.ms",
-            ConfigDef.Type.LONG,
-            604_800_000L,
-            Range.atLeast(0),
-            "Retention of published events; 7 days by default. The relay warns below an hour."),
+    LEASE("lease.duration.ms", ConfigDef.Type.LONG, 10_000L, Range.atLeast(1_000), "When other instances take over."),
+    RETENTION("retention.ms", ConfigDef.Type.LONG, 604_800_000L, Range.atLeast(0), "Retention of published events."),
     CLEANUP_INTERVAL(
             "cleanup.interval.ms",
             ConfigDef.Type.LONG,
@@ -147,7 +124,7 @@ public enum RelayOption {
             ConfigDef.Type.STRING,
             "127.0.0.1",
             new NonEmptyString(),
-            "Listen address for metrics and health; 0.0.0.0 for all interfaces."),
+            "Address for metrics and health."),
     HTTP_PORT("http.port", ConfigDef.Type.INT, 8091, Range.between(0, 65_535), "Listen port; 0 picks a free one.");
 
     /** The prefix of settings for the Kafka producer and admin client. */

@@ -27,7 +27,7 @@ class ReferencePageTest {
         Map<String, ConfigKey> keys = RelayOption.definition().configKeys();
         check(
                 "options",
-                "| Option | Default | Values | Meaning |\n| --- | --- | --- | --- |\n"
+                "| Option | Default | Meaning |\n| --- | --- | --- |\n"
                         + Arrays.stream(RelayOption.values())
                                 .map(option -> row(Objects.requireNonNull(keys.get(option.key()))))
                                 .collect(Collectors.joining()));
@@ -56,14 +56,12 @@ class ReferencePageTest {
     }
 
     private static String row(ConfigKey key) {
-        boolean ranged = key.validator instanceof ConfigDef.Range;
-        return "| `%s` | %s | %s | %s |\n"
-                .formatted(key.name, byDefault(key), ranged ? key.validator.toString() : "", key.documentation);
+        return "| `%s` | %s | %s |\n".formatted(key.name, byDefault(key), key.documentation);
     }
 
     private static String byDefault(ConfigKey key) {
         if (!key.hasDefault()) {
-            return "needed";
+            return "required";
         }
         if (key.type == ConfigDef.Type.PASSWORD || "".equals(key.defaultValue)) {
             return "";
