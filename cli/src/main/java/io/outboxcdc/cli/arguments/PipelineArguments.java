@@ -9,6 +9,7 @@ import io.outboxcdc.pipeline.binding.ConnectorSearch;
 import io.outboxcdc.pipeline.connect.ConnectRestException;
 import io.outboxcdc.pipeline.connect.file.ConnectorFile;
 import io.outboxcdc.pipeline.connect.offset.Divergence;
+import io.outboxcdc.pipeline.connect.offset.WorkerSettings;
 import io.outboxcdc.pipeline.connect.reader.ConnectorFacts;
 import io.outboxcdc.pipeline.model.Pipeline;
 import io.outboxcdc.pipeline.model.Shard;
@@ -145,7 +146,7 @@ public final class PipelineArguments {
     public boolean isAtLeastOnce() {
         return deployed()
                 .flatMap(found -> found.offset().value().flatMap(stored -> stored).stream())
-                .anyMatch(offset -> !offset.worker().exactlyOnce().orElse(true));
+                .anyMatch(offset -> !WorkerSettings.of(offset).exactlyOnce().orElse(true));
     }
 
     /** The connector and its shards. */

@@ -4,6 +4,7 @@ import io.outboxcdc.cli.console.UsageError;
 import io.outboxcdc.delivery.topic.EventTopics;
 import io.outboxcdc.pipeline.model.Pipeline;
 import io.outboxcdc.pipeline.model.Router;
+import io.outboxcdc.sql.internal.task.RouterDefaults;
 import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Option;
 
@@ -24,7 +25,7 @@ public final class TopicArguments {
     @Option(
             names = "--dead-letter-topic",
             paramLabel = "TOPIC",
-            description = "Dead-letter topic (default: the connector's, or " + EventTopics.SHIPPED_DEAD_LETTERS + ").")
+            description = "Dead-letter topic (default: the connector's, or " + RouterDefaults.DEAD_LETTER_TOPIC + ").")
     private @Nullable String deadLetterTopic;
 
     /** The pipeline's topics. Each option overrides the connector's configuration. */

@@ -17,6 +17,7 @@ import io.outboxcdc.operations.slot.SlotContext;
 import io.outboxcdc.operations.slot.SlotOperation;
 import io.outboxcdc.operations.slot.SlotPreconditions;
 import io.outboxcdc.pipeline.binding.Access;
+import io.outboxcdc.pipeline.connect.reader.ConnectorFacts;
 import io.outboxcdc.pipeline.model.Pipeline;
 import io.outboxcdc.pipeline.postgres.DatabaseAddress;
 import io.outboxcdc.pipeline.postgres.SqlErrors;
@@ -92,7 +93,7 @@ final class SlotArguments {
             throws InterruptedException {
         checkConfirmation();
         DatabaseAddress address = database.address();
-        Optional<SlotContext.Connector> reader = reader();
+        Optional<ConnectorFacts> reader = reader();
         OutboxTables tables = new OutboxTables(
                 reader.map(each -> connector.slotReader().pipeline())
                         .filter(pipeline -> !pipeline.routers().isEmpty()),
@@ -160,7 +161,7 @@ final class SlotArguments {
         }
     }
 
-    private Optional<SlotContext.Connector> reader() {
+    private Optional<ConnectorFacts> reader() {
         if (withoutConnector
                 ? command.commandLine().getParseResult().hasMatchedOption("--connect-url")
                 : !connector.isGiven()) {

@@ -12,9 +12,9 @@ import io.outboxcdc.operations.slot.Loss;
 import io.outboxcdc.operations.slot.SlotContext;
 import io.outboxcdc.operations.slot.SlotOperation;
 import io.outboxcdc.pipeline.Words;
-import io.outboxcdc.pipeline.connect.offset.StoredOffset;
 import io.outboxcdc.pipeline.postgres.DatabaseAddress;
 import io.outboxcdc.pipeline.postgres.catalog.ReplicationSlot;
+import io.outboxcdc.sql.internal.task.ConnectorOffset;
 import io.outboxcdc.sql.internal.task.Lsn;
 
 import java.io.PrintWriter;
@@ -44,9 +44,10 @@ record SlotReport(PrintWriter out, String name, boolean debeziumServer) {
                 .ifPresent(slot -> out.println(
                         "  slot       " + slot(slot, context.server().end())));
         context.connector()
-                .ifPresent(reader -> out.println("  connector  " + reader.name() + " is " + reader.state() + ", "
-                        + reader.offset()
-                                .flatMap(StoredOffset::farthest)
+                .ifPresent(reader -> out.println("  connector  " + reader.name() + " is "
+                        + reader.reported().connector() + ", "
+                        + reader.knownOffset()
+                                .flatMap(ConnectorOffset::farthest)
                                 .map(offset -> "its stored offset is " + offset)
                                 .orElse("it has no stored offset")));
     }

@@ -3,6 +3,7 @@ package io.outboxcdc.delivery.topic;
 import io.outboxcdc.pipeline.model.Destination;
 import io.outboxcdc.pipeline.model.Pipeline;
 import io.outboxcdc.pipeline.model.Router;
+import io.outboxcdc.sql.internal.task.RouterDefaults;
 import org.apache.kafka.clients.consumer.ConsumerRecord;
 
 import java.util.List;
@@ -20,7 +21,6 @@ import java.util.stream.Stream;
  */
 public record EventTopics(Pattern events, Set<String> deadLetters, Origin origin) {
     public static final String SHIPPED_EVENTS = "outbox\\.event\\..+";
-    public static final String SHIPPED_DEAD_LETTERS = "outbox.dead-letter";
 
     private static final Pattern NOT_INTERNAL = Pattern.compile("[^_].*");
 
@@ -35,7 +35,7 @@ public record EventTopics(Pattern events, Set<String> deadLetters, Origin origin
     }
 
     public static EventTopics shipped() {
-        return new EventTopics(Pattern.compile(SHIPPED_EVENTS), Set.of(SHIPPED_DEAD_LETTERS), Origin.GIVEN);
+        return new EventTopics(Pattern.compile(SHIPPED_EVENTS), Set.of(RouterDefaults.DEAD_LETTER_TOPIC), Origin.GIVEN);
     }
 
     public static EventTopics of(Pipeline pipeline) {

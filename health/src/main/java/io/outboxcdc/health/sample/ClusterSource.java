@@ -115,8 +115,7 @@ final class ClusterSource implements AutoCloseable {
 
     /** What the checks need to know about a connector's surroundings. */
     Facts facts(String connector) {
-        List<Facts.Connector> all =
-                lastKnown().values().stream().map(ConnectorFacts::forChecks).toList();
+        List<ConnectorFacts> all = List.copyOf(lastKnown().values());
         return new Facts(connector, all, Optional.empty(), settings.latest());
     }
 

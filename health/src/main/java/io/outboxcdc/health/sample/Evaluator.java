@@ -14,9 +14,9 @@ import io.outboxcdc.health.state.TimeLag;
 import io.outboxcdc.pipeline.Reading;
 import io.outboxcdc.pipeline.binding.Misdirection;
 import io.outboxcdc.pipeline.connect.offset.Cadence;
-import io.outboxcdc.pipeline.connect.offset.StoredOffset;
 import io.outboxcdc.pipeline.connect.reader.ConnectorFacts;
 import io.outboxcdc.pipeline.model.ExpectedSlot;
+import io.outboxcdc.sql.internal.task.ConnectorOffset;
 import io.outboxcdc.sql.internal.task.Lsn;
 
 import java.time.Duration;
@@ -169,7 +169,7 @@ public final class Evaluator {
     private Observation observe(
             Instant now, SlotTrack slot, Reading<ServerFacts> reading, Optional<Lsn> head, Input input) {
         ServerTrack server = server(input.slot().database());
-        Optional<StoredOffset> offset = input.connector()
+        Optional<ConnectorOffset> offset = input.connector()
                 .flatMap(Reading::value)
                 .flatMap(found -> found)
                 .flatMap(ConnectorFacts::storedOffset);

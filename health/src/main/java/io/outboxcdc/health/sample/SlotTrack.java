@@ -21,11 +21,11 @@ import io.outboxcdc.health.state.TimeSeries;
 import io.outboxcdc.health.state.TimeSeries.Point;
 import io.outboxcdc.pipeline.connect.offset.Cadence;
 import io.outboxcdc.pipeline.connect.offset.Gap;
-import io.outboxcdc.pipeline.connect.offset.StoredOffset;
 import io.outboxcdc.pipeline.connect.offset.WorkerSettings;
 import io.outboxcdc.pipeline.connect.reader.ConnectorFacts;
 import io.outboxcdc.pipeline.model.ExpectedSlot;
 import io.outboxcdc.pipeline.postgres.slot.ComparisonResult;
+import io.outboxcdc.sql.internal.task.ConnectorOffset;
 import io.outboxcdc.sql.internal.task.Lsn;
 
 import java.time.Duration;
@@ -167,8 +167,8 @@ final class SlotTrack {
 
     /** Adds a sample to the slot's memory, and returns the result. */
     SlotMemory remember(
-            Instant now, Optional<ServerFacts> server, Optional<SlotFacts> slot, Optional<StoredOffset> offset) {
-        offset.flatMap(StoredOffset::farthest)
+            Instant now, Optional<ServerFacts> server, Optional<SlotFacts> slot, Optional<ConnectorOffset> offset) {
+        offset.flatMap(ConnectorOffset::farthest)
                 .ifPresent(position -> offsets.add(now.toEpochMilli(), position.position()));
         SlotMemory last = memory.orElseGet(() -> SlotMemory.begin(now));
         boolean sampledRecently = unconfirmed
@@ -194,8 +194,8 @@ final class SlotTrack {
     }
 
     /** How often the pipeline should show progress. Uses the last known worker settings while the offset cannot be read. */
-    Cadence cadence(Optional<ConnectorFacts> connector, Optional<StoredOffset> offset) {
-        worker = offset.map(StoredOffset::worker).orElse(worker);
+    Cadence cadence(Optional<ConnectorFacts> connector, Optional<ConnectorOffset> offset) {
+        worker = offset.map(WorkerSettings::of).orElse(worker);
         return schedule.map(Schedule::cadence)
                 .or(() -> connector.map(found -> Cadence.of(found.pipelineOf(expected), worker)))
                 .orElse(assumedCadence);

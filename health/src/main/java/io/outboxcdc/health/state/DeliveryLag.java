@@ -1,6 +1,6 @@
 package io.outboxcdc.health.state;
 
-import io.outboxcdc.pipeline.connect.offset.StoredOffset;
+import io.outboxcdc.sql.internal.task.ConnectorOffset;
 
 import java.time.Duration;
 
@@ -63,7 +63,7 @@ public final class DeliveryLag {
      */
     private static boolean storedAnOffsetWithin(Duration limit, Observation sample) {
         boolean recentEvent = sample.storedOffset()
-                .flatMap(StoredOffset::time)
+                .flatMap(ConnectorOffset::time)
                 .filter(time -> Duration.between(time, sample.now()).abs().compareTo(limit) <= 0)
                 .isPresent();
         boolean committedHeartbeat = sample.cadence().offsetFlush().isZero()

@@ -11,12 +11,12 @@ import io.outboxcdc.pipeline.connect.TaskFailure;
 import io.outboxcdc.pipeline.connect.offset.Cadence;
 import io.outboxcdc.pipeline.connect.offset.OffsetCheck;
 import io.outboxcdc.pipeline.connect.offset.RecoveryProgress;
-import io.outboxcdc.pipeline.connect.offset.StoredOffset;
 import io.outboxcdc.pipeline.connect.reader.ConnectorFacts;
 import io.outboxcdc.pipeline.model.ExpectedSlot;
 import io.outboxcdc.pipeline.postgres.catalog.CatalogTable;
 import io.outboxcdc.pipeline.postgres.slot.ServiceReport;
 import io.outboxcdc.pipeline.postgres.slot.SlotRegistration;
+import io.outboxcdc.sql.internal.task.ConnectorOffset;
 import io.outboxcdc.sql.internal.task.Lsn;
 
 import java.time.Duration;
@@ -168,12 +168,12 @@ public record Observation(
         return reported().connector() == RunState.STOPPED;
     }
 
-    public Optional<StoredOffset> storedOffset() {
+    public Optional<ConnectorOffset> storedOffset() {
         return connectorFacts().flatMap(ConnectorFacts::storedOffset);
     }
 
     public Optional<Lsn> offsetPosition() {
-        return storedOffset().flatMap(StoredOffset::farthest);
+        return storedOffset().flatMap(ConnectorOffset::farthest);
     }
 
     public Optional<String> connectFailure() {
@@ -267,7 +267,7 @@ public record Observation(
     public boolean taskChecksContinuity() {
         return otherSlot().isEmpty()
                 && connectorFacts()
-                        .flatMap(facts -> storedOffset().filter(offset -> offset.isCheckedBy(facts.pipeline())))
+                        .flatMap(facts -> storedOffset().filter(facts.pipeline()::checksHistoryOf))
                         .isPresent();
     }
 
@@ -281,7 +281,7 @@ public record Observation(
 
     /** The unfinished recovery whose events the task publishes before it streams. */
     public Optional<RecoveryProgress> recovery() {
-        return storedOffset().flatMap(StoredOffset::recovery);
+        return storedOffset().flatMap(RecoveryProgress::of);
     }
 
     /** Whether the polling relay publishes the outbox, which then needs no slot. */

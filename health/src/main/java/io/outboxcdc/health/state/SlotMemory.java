@@ -1,9 +1,9 @@
 package io.outboxcdc.health.state;
 
 import io.outboxcdc.pipeline.connect.offset.Gap;
-import io.outboxcdc.pipeline.connect.offset.StoredOffset;
 import io.outboxcdc.pipeline.postgres.slot.ComparisonResult;
 import io.outboxcdc.pipeline.postgres.slot.SlotRegistration;
+import io.outboxcdc.sql.internal.task.ConnectorOffset;
 import io.outboxcdc.sql.internal.task.Lsn;
 
 import java.time.Instant;
@@ -79,9 +79,10 @@ public record SlotMemory(
             Instant now,
             ServerFacts server,
             Optional<SlotFacts> found,
-            Optional<StoredOffset> storedOffset,
+            Optional<ConnectorOffset> storedOffset,
             Optional<PublicationFacts> publicationFacts) {
-        Optional<Lsn> newOffset = storedOffset.flatMap(StoredOffset::farthest).or(() -> offset);
+        Optional<Lsn> newOffset =
+                storedOffset.flatMap(ConnectorOffset::farthest).or(() -> offset);
         // A standby shows what its primary had some time ago.
         Optional<PublicationId> id = publicationFacts
                 .filter(facts -> !server.inRecovery())
@@ -141,7 +142,8 @@ public record SlotMemory(
                                 .orElse(new Reader(sender.pid(), now))),
                 false,
                 slot.decoding().map(SlotFacts.Decoding::identity).or(() -> identity),
-                excludedAfter(server, slot, newOffset.isPresent(), storedOffset.flatMap(StoredOffset::publishedSince)));
+                excludedAfter(
+                        server, slot, newOffset.isPresent(), storedOffset.flatMap(ConnectorOffset::publishedSince)));
     }
 
     private Optional<ExcludedRows> excludedAfter(

@@ -10,8 +10,7 @@ import io.outboxcdc.health.state.SlotState;
 import io.outboxcdc.health.state.StateDecision;
 import io.outboxcdc.health.state.Thresholds;
 import io.outboxcdc.pipeline.connect.offset.Gap;
-import io.outboxcdc.pipeline.connect.offset.StoredOffset;
-import io.outboxcdc.pipeline.connect.offset.WorkerSettings;
+import io.outboxcdc.sql.internal.task.ConnectorOffset;
 import io.outboxcdc.sql.internal.task.Lsn;
 import org.junit.jupiter.api.Test;
 
@@ -21,7 +20,6 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.OptionalLong;
-import java.util.Set;
 
 import static io.outboxcdc.health.state.SampleBuilder.NOW;
 import static io.outboxcdc.health.state.SampleBuilder.healthy;
@@ -248,17 +246,13 @@ class SlotTrackTest {
                 time,
                 Optional.empty(),
                 Optional.empty(),
-                Optional.of(new StoredOffset(
-                        stored,
-                        stored,
-                        stored,
-                        Optional.empty(),
-                        Optional.empty(),
-                        Optional.empty(),
-                        Optional.empty(),
-                        Optional.empty(),
-                        WorkerSettings.UNKNOWN,
-                        Set.of())));
+                Optional.of(new ConnectorOffset(Map.of(
+                        "lsn_commit",
+                        stored.orElseThrow().position(),
+                        "lsn_proc",
+                        stored.orElseThrow().position(),
+                        "lsn",
+                        stored.orElseThrow().position()))));
     }
 
     private Optional<Long> skipped(SampleBuilder sample) {

@@ -155,10 +155,7 @@ class PreflightTest {
                 Reading.known(Optional.empty()));
         return Preflight.of(
                         server.config(config).server(),
-                        Map.of(
-                                "outbox",
-                                new Facts(
-                                        "outbox", List.of(connector.forChecks()), Optional.empty(), Optional.empty())))
+                        Map.of("outbox", new Facts("outbox", List.of(connector), Optional.empty(), Optional.empty())))
                 .stream()
                 .filter(each -> each.startsWith("connector "))
                 .toList();

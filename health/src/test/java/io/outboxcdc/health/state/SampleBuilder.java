@@ -13,8 +13,6 @@ import io.outboxcdc.pipeline.connect.RunState;
 import io.outboxcdc.pipeline.connect.TaskFailure;
 import io.outboxcdc.pipeline.connect.offset.Cadence;
 import io.outboxcdc.pipeline.connect.offset.RecoveryProgress;
-import io.outboxcdc.pipeline.connect.offset.StoredOffset;
-import io.outboxcdc.pipeline.connect.offset.WorkerSettings;
 import io.outboxcdc.pipeline.connect.reader.ConnectorFacts;
 import io.outboxcdc.pipeline.model.ExpectedSlot;
 import io.outboxcdc.pipeline.model.ExpectedSlot.ConnectorRef;
@@ -30,12 +28,15 @@ import io.outboxcdc.pipeline.postgres.slot.SlotHarms;
 import io.outboxcdc.pipeline.postgres.slot.SlotRegistration;
 import io.outboxcdc.pipeline.postgres.table.AuditFacts;
 import io.outboxcdc.sql.TableName;
+import io.outboxcdc.sql.internal.task.ConnectorOffset;
 import io.outboxcdc.sql.internal.task.Lsn;
+import io.outboxcdc.sql.internal.task.OffsetKey;
 import io.outboxcdc.sql.internal.task.SlotRow;
 import io.outboxcdc.sql.internal.task.TaskCode;
 
 import java.time.Duration;
 import java.time.Instant;
+import java.time.temporal.ChronoUnit;
 import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.HashMap;
@@ -721,21 +722,7 @@ public final class SampleBuilder {
         if (!connectorThere) {
             return Reading.known(Optional.empty());
         }
-        Optional<StoredOffset> offset = offsetAgainstHead.isEmpty()
-                ? Optional.empty()
-                : Optional.of(new StoredOffset(
-                        Optional.of(new Lsn(head + offsetAgainstHead.getAsLong())),
-                        Optional.empty(),
-                        Optional.empty(),
-                        offsetTime,
-                        offsetTimeline,
-                        Optional.empty(),
-                        Optional.empty(),
-                        Optional.empty(),
-                        WorkerSettings.UNKNOWN,
-                        Set.of(),
-                        recovery,
-                        Optional.empty()));
+        Optional<ConnectorOffset> offset = offsetAgainstHead.isEmpty() ? Optional.empty() : Optional.of(storedOffset());
         Map<String, String> settings = new HashMap<>(config);
         settings.putIfAbsent("slot.name", "outbox");
         return Reading.known(Optional.of(new ConnectorFacts(
@@ -750,6 +737,16 @@ public final class SampleBuilder {
                                 : List.of(new ReportedState.Task(0, RunState.of(taskState), "", "", failure))),
                 settings,
                 offsetUnreadable ? Reading.unknown("request timed out") : Reading.known(offset))));
+    }
+
+    private ConnectorOffset storedOffset() {
+        Map<String, Object> values = new HashMap<>();
+        OffsetKey.COMMIT.put(values, head + offsetAgainstHead.getAsLong());
+        offsetTime.ifPresent(time -> OffsetKey.COMMIT_TIME.put(values, ChronoUnit.MICROS.between(Instant.EPOCH, time)));
+        offsetTimeline.ifPresent(timeline -> OffsetKey.TIMELINE.put(values, timeline));
+        recovery.ifPresent(list -> values.putAll(
+                Map.of(OffsetKey.LIST_PUBLISHED.key, list.published(), OffsetKey.LIST_EVENTS.key, list.events())));
+        return new ConnectorOffset(values);
     }
 
     /** A connector of this class, whose offset names timeline 1. */

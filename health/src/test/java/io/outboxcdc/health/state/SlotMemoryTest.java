@@ -1,14 +1,12 @@
 package io.outboxcdc.health.state;
 
 import io.outboxcdc.pipeline.connect.offset.Gap;
-import io.outboxcdc.pipeline.connect.offset.StoredOffset;
-import io.outboxcdc.pipeline.connect.offset.WorkerSettings;
-import io.outboxcdc.sql.internal.task.Lsn;
+import io.outboxcdc.sql.internal.task.ConnectorOffset;
 import org.junit.jupiter.api.Test;
 
 import java.time.Instant;
+import java.util.Map;
 import java.util.Optional;
-import java.util.Set;
 
 import static io.outboxcdc.health.state.SampleBuilder.MB;
 import static io.outboxcdc.health.state.SampleBuilder.NOW;
@@ -191,7 +189,7 @@ class SlotMemoryTest {
     }
 
     private static SlotMemory remember(
-            SlotMemory before, Instant now, SampleBuilder sample, Optional<StoredOffset> offset) {
+            SlotMemory before, Instant now, SampleBuilder sample, Optional<ConnectorOffset> offset) {
         ServerFacts server = sample.server();
         return before.after(
                 now,
@@ -201,17 +199,7 @@ class SlotMemoryTest {
                 Optional.ofNullable(server.publications().get("outbox")));
     }
 
-    private static Optional<StoredOffset> offset(long position) {
-        return Optional.of(new StoredOffset(
-                Optional.empty(),
-                Optional.empty(),
-                Optional.of(new Lsn(position)),
-                Optional.empty(),
-                Optional.empty(),
-                Optional.empty(),
-                Optional.empty(),
-                Optional.empty(),
-                WorkerSettings.UNKNOWN,
-                Set.of()));
+    private static Optional<ConnectorOffset> offset(long position) {
+        return Optional.of(new ConnectorOffset(Map.of("lsn", position)));
     }
 }

@@ -234,8 +234,7 @@ class ModuleArrowsTest {
                 .onlyDependOnClassesThat(resideInAnyPackage(
                         "io.outboxcdc.health.state..",
                         "io.outboxcdc.pipeline..",
-                        "io.outboxcdc.sql.internal.task..",
-                        "org.postgresql.replication",
+                        "io.outboxcdc.sql..",
                         "java..",
                         "org.jspecify.annotations.."));
 

@@ -7,8 +7,8 @@ import io.outboxcdc.it.fixture.SqlDatabase;
 import io.outboxcdc.it.fixture.TestHome;
 import io.outboxcdc.it.fixture.TestStacks;
 import io.outboxcdc.it.fixture.VerifyRun;
-import io.outboxcdc.pipeline.connect.offset.StoredOffset;
 import io.outboxcdc.pipeline.connect.reader.ConnectReader;
+import io.outboxcdc.sql.internal.task.ConnectorOffset;
 import io.outboxcdc.sql.internal.task.Lsn;
 import io.outboxcdc.sql.internal.task.OffsetKey;
 import io.outboxcdc.stack.GivenDatabaseConsent;
@@ -225,7 +225,7 @@ final class FaultStack implements SqlDatabase, AutoCloseable {
                 .map(all -> all.get(OutboxPipeline.CONNECTOR))
                 .flatMap(connector -> connector.offset().value())
                 .flatMap(Function.identity())
-                .flatMap(StoredOffset::farthest);
+                .flatMap(ConnectorOffset::farthest);
     }
 
     /** What {@code outboxctl verify} says of a stack that was {@linkplain #startOn started on} a server of the test. */

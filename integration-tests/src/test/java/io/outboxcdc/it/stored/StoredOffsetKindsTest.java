@@ -7,9 +7,9 @@ import io.outboxcdc.pipeline.connect.reader.ConnectorOffsets;
 import io.outboxcdc.router.internal.connector.acks.AcksLabel;
 import io.outboxcdc.router.internal.connector.offset.StoredPosition;
 import io.outboxcdc.sql.internal.task.AcksEntry;
+import io.outboxcdc.sql.internal.task.ConnectorOffset;
 import io.outboxcdc.sql.internal.task.HoldPosition;
 import io.outboxcdc.sql.internal.task.ListPosition;
-import io.outboxcdc.sql.internal.task.OffsetFacts;
 import io.outboxcdc.sql.internal.task.OffsetKey;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -66,8 +66,8 @@ class StoredOffsetKindsTest {
             assertThat(HoldPosition.of(offset).isPresent()).isEqualTo(name.equals("hold"));
             assertThat(ListPosition.of(offset).map(ListPosition::published).orElse(0L))
                     .isEqualTo(name.equals("list") ? 200 : 0);
-            assertThat(new OffsetFacts(offset).isOfUnfinishedSnapshot()).isEqualTo(name.equals("snapshot"));
-            assertThat(new OffsetFacts(offset).systemId().orElseThrow()).containsOnlyDigits();
+            assertThat(new ConnectorOffset(offset).isOfUnfinishedSnapshot()).isEqualTo(name.equals("snapshot"));
+            assertThat(new ConnectorOffset(offset).systemId().orElseThrow()).containsOnlyDigits();
         }
     }
 

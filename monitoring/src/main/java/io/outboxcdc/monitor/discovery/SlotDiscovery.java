@@ -4,11 +4,11 @@ import io.outboxcdc.health.read.DatabaseTarget;
 import io.outboxcdc.monitor.config.Configuration;
 import io.outboxcdc.monitor.config.NamedInFile;
 import io.outboxcdc.pipeline.Reading;
-import io.outboxcdc.pipeline.connect.offset.StoredOffset;
 import io.outboxcdc.pipeline.connect.reader.Admission;
 import io.outboxcdc.pipeline.connect.reader.ConnectTarget;
 import io.outboxcdc.pipeline.connect.reader.ConnectorFacts;
 import io.outboxcdc.pipeline.model.ExpectedSlot;
+import io.outboxcdc.sql.internal.task.ConnectorOffset;
 
 import java.util.HashMap;
 import java.util.LinkedHashMap;
@@ -143,7 +143,7 @@ public final class SlotDiscovery implements Admission {
     }
 
     private static ConnectorFacts withNoStoredOffset(ConnectorFacts facts) {
-        Reading<Optional<StoredOffset>> none = facts.offset().map(any -> Optional.empty());
-        return new ConnectorFacts(facts.name(), facts.version(), facts.reported(), facts.config(), none);
+        Reading<Optional<ConnectorOffset>> none = facts.offset().map(any -> Optional.empty());
+        return facts.withOffset(none);
     }
 }

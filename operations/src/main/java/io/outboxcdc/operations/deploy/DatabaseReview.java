@@ -4,11 +4,9 @@ import io.outboxcdc.delivery.table.OutboxTables;
 import io.outboxcdc.operations.recovery.ReplayOrder;
 import io.outboxcdc.operations.slot.LossEstimator;
 import io.outboxcdc.operations.slot.SlotContext;
-import io.outboxcdc.operations.slot.SlotContext.Connector;
 import io.outboxcdc.operations.slot.SlotDatabase;
-import io.outboxcdc.pipeline.check.Facts;
 import io.outboxcdc.pipeline.check.finding.Finding;
-import io.outboxcdc.pipeline.connect.offset.StoredOffset;
+import io.outboxcdc.pipeline.connect.reader.ConnectorFacts;
 import io.outboxcdc.pipeline.model.Pipeline;
 import io.outboxcdc.pipeline.operation.OperationException;
 import io.outboxcdc.pipeline.postgres.DatabaseAddress;
@@ -20,6 +18,7 @@ import io.outboxcdc.pipeline.postgres.catalog.ReplicationSlot;
 import io.outboxcdc.pipeline.postgres.slot.SlotHarms;
 import io.outboxcdc.pipeline.postgres.table.TableFindings;
 import io.outboxcdc.sql.TableName;
+import io.outboxcdc.sql.internal.task.ConnectorOffset;
 import io.outboxcdc.sql.internal.task.Lsn;
 import io.outboxcdc.sql.internal.task.SqlTransactions;
 
@@ -45,7 +44,7 @@ final class DatabaseReview {
     }
 
     /** Empty when the database cannot be read, which adds a finding. */
-    Optional<Catalog> catalog(List<Facts.Connector> connectors, List<Finding> findings) {
+    Optional<Catalog> catalog(List<ConnectorFacts> connectors, List<Finding> findings) {
         try (Connection connection = database.connect()) {
             Catalog catalog = new CatalogReader(connection).read(Pipeline.of(settings));
             findings.addAll(RowSecurityReview.findings(connection, catalog));
@@ -87,11 +86,11 @@ final class DatabaseReview {
      * Checks the stored offset against the slot. {@code connector} reads the deployed connector and its offset, and is called
      * after the slot has been read.
      */
-    List<Finding> offset(Supplier<Optional<Connector>> connector) {
+    List<Finding> offset(Supplier<Optional<ConnectorFacts>> connector) {
         try (Connection connection = database.connect()) {
             SlotDatabase slots = slotDatabase(connection);
             Optional<ReplicationSlot> found = slots.read(Optional.empty()).slot();
-            Optional<Connector> reader = connector.get();
+            Optional<ConnectorFacts> reader = connector.get();
             SlotContext context = new SlotContext(slots.read(reader).server(), found, reader);
             Pipeline pipeline = Pipeline.of(settings);
             int timeline = timeline(connection);
@@ -133,9 +132,9 @@ final class DatabaseReview {
     }
 
     private List<Finding> passed(Connection connection, SlotContext context) throws SQLException {
-        Optional<StoredOffset> stored = context.connector().flatMap(Connector::offset);
-        Optional<Lsn> position = stored.flatMap(StoredOffset::farthest);
-        Optional<Instant> time = stored.flatMap(StoredOffset::time);
+        Optional<ConnectorOffset> stored = context.connector().flatMap(ConnectorFacts::knownOffset);
+        Optional<Lsn> position = stored.flatMap(ConnectorOffset::farthest);
+        Optional<Instant> time = stored.flatMap(ConnectorOffset::time);
         boolean idle = context.slot()
                 .filter(found -> found.activePid().isEmpty() && !found.lost())
                 .isPresent();
@@ -148,7 +147,7 @@ final class DatabaseReview {
         long late;
         try {
             late = new LossEstimator(connection, slot)
-                    .lateCommits(Connector.publication(settings), position.get(), time.get());
+                    .lateCommits(Pipeline.of(settings).publicationAsWritten(), position.get(), time.get());
         } catch (SQLException e) {
             return List.of(OffsetReview.passedUnknown(slot, e));
         }

@@ -4,7 +4,6 @@ import io.outboxcdc.pipeline.check.finding.Finding;
 import io.outboxcdc.pipeline.connect.ConnectClient;
 import io.outboxcdc.pipeline.connect.TaskWait;
 import io.outboxcdc.pipeline.connect.offset.Cadence;
-import io.outboxcdc.pipeline.connect.offset.StoredOffset;
 import io.outboxcdc.pipeline.connect.offset.WorkerSettings;
 import io.outboxcdc.pipeline.model.Pipeline;
 import io.outboxcdc.pipeline.postgres.DatabaseAddress;
@@ -47,7 +46,7 @@ final class DeliveryCheck {
         WorkerSettings worker = plan.existing()
                 .flatMap(found -> found.offset().value())
                 .flatMap(stored -> stored)
-                .map(StoredOffset::worker)
+                .map(WorkerSettings::of)
                 .orElse(WorkerSettings.UNKNOWN);
         // The binlog position of an idle server does not advance.
         this.expected = !pipeline.readsBinlog()

@@ -3,7 +3,7 @@ package io.outboxcdc.operations.deploy;
 import io.outboxcdc.delivery.audit.RoutingChange;
 import io.outboxcdc.operations.recovery.SlotConnector;
 import io.outboxcdc.operations.schema.SchemaCheck;
-import io.outboxcdc.operations.slot.SlotContext.Connector;
+import io.outboxcdc.pipeline.Reading;
 import io.outboxcdc.pipeline.check.Checks;
 import io.outboxcdc.pipeline.check.Facts;
 import io.outboxcdc.pipeline.check.finding.Finding;
@@ -103,10 +103,7 @@ public record Deployment(ConnectClient connect, ConnectReader connectReader, Dep
         ignored.addAll(deployed);
         Map<String, String> meant = WorkerReview.withCorrectedNames(request.settings(), check, ignored);
         Facts facts = request.facts(
-                meant,
-                all.values().stream().map(ConnectorFacts::forChecks).toList(),
-                () -> connectReader.usesExactlyOnce(Pipeline.of(meant)),
-                problems);
+                meant, List.copyOf(all.values()), () -> connectReader.usesExactlyOnce(Pipeline.of(meant)), problems);
         Pipeline pipeline = Pipeline.of(meant);
         TlsReview.finding(pipeline, existing.map(ConnectorFacts::pipeline)).ifPresent(problems::add);
         List<Finding> checked = Checks.run(pipeline, facts);
@@ -269,7 +266,7 @@ public record Deployment(ConnectClient connect, ConnectReader connectReader, Dep
                 : failure.fix(name(), Pipeline.of(request.settings()));
     }
 
-    private List<Finding> ofOffset(Map<String, String> settings, Supplier<Optional<Connector>> connector) {
+    private List<Finding> ofOffset(Map<String, String> settings, Supplier<Optional<ConnectorFacts>> connector) {
         return request.database()
                 .filter(address -> Pipeline.of(settings).slot().isPresent())
                 .map(address -> new DatabaseReview(address, settings).offset(connector))
@@ -280,7 +277,7 @@ public record Deployment(ConnectClient connect, ConnectReader connectReader, Dep
      * Reads the connector that was just created. Fails if Connect does not list it yet, because an unknown offset must not count
      * as no offset.
      */
-    private Optional<Connector> created() {
+    private Optional<ConnectorFacts> created() {
         return Optional.of(existing()
                 .map(this::reader)
                 .orElseThrow(() -> new OperationException("Connector " + name()
@@ -304,9 +301,9 @@ public record Deployment(ConnectClient connect, ConnectReader connectReader, Dep
         return Optional.ofNullable(SlotConnector.all(connectReader).get(name()));
     }
 
-    private Connector reader(ConnectorFacts found) {
+    private ConnectorFacts reader(ConnectorFacts found) {
         boolean otherPrefix = Pipeline.of(found.config()).differsFrom(Pipeline.of(request.settings()), PREFIX);
-        return otherPrefix ? Connector.of(found, Optional.empty()) : Connector.of(found);
+        return found.withOffset(Reading.known(otherPrefix ? Optional.empty() : found.knownOffset()));
     }
 
     private String name() {

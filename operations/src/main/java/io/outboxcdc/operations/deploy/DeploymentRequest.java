@@ -2,6 +2,7 @@ package io.outboxcdc.operations.deploy;
 
 import io.outboxcdc.pipeline.check.Facts;
 import io.outboxcdc.pipeline.check.finding.Finding;
+import io.outboxcdc.pipeline.connect.reader.ConnectorFacts;
 import io.outboxcdc.pipeline.model.Pipeline;
 import io.outboxcdc.pipeline.postgres.DatabaseAddress;
 import io.outboxcdc.sql.internal.task.UnsafeSetting;
@@ -40,7 +41,7 @@ public record DeploymentRequest(
     /** Reads the database and Kafka for a configuration. A source that cannot be read adds a finding. */
     public Facts facts(
             Map<String, String> config,
-            List<Facts.Connector> connectors,
+            List<ConnectorFacts> connectors,
             Supplier<Optional<Boolean>> exactlyOnceWorkers,
             List<Finding> findings)
             throws InterruptedException {

@@ -1,7 +1,7 @@
 package io.outboxcdc.operations.deploy;
 
-import io.outboxcdc.pipeline.check.Facts;
 import io.outboxcdc.pipeline.check.finding.Finding;
+import io.outboxcdc.pipeline.connect.reader.ConnectorFacts;
 import io.outboxcdc.pipeline.model.Pipeline;
 import io.outboxcdc.pipeline.postgres.Sql;
 
@@ -28,7 +28,7 @@ final class NeighbourReview {
 
     private NeighbourReview() {}
 
-    static Optional<Finding> finding(Connection connection, Pipeline pipeline, List<Facts.Connector> connectors)
+    static Optional<Finding> finding(Connection connection, Pipeline pipeline, List<ConnectorFacts> connectors)
             throws SQLException {
         Set<String> prefixes = prefixes(pipeline);
         if (prefixes.isEmpty() || pipeline.slot().isEmpty()) {

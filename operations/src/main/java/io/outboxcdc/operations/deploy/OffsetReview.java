@@ -1,15 +1,15 @@
 package io.outboxcdc.operations.deploy;
 
 import io.outboxcdc.operations.slot.SlotContext;
-import io.outboxcdc.operations.slot.SlotContext.Connector;
 import io.outboxcdc.pipeline.Words;
 import io.outboxcdc.pipeline.check.finding.CommandHints;
 import io.outboxcdc.pipeline.check.finding.Finding;
 import io.outboxcdc.pipeline.connect.offset.OffsetCheck;
-import io.outboxcdc.pipeline.connect.offset.StoredOffset;
+import io.outboxcdc.pipeline.connect.reader.ConnectorFacts;
 import io.outboxcdc.pipeline.model.Pipeline;
 import io.outboxcdc.pipeline.postgres.SqlErrors;
 import io.outboxcdc.pipeline.postgres.catalog.ReplicationSlot;
+import io.outboxcdc.sql.internal.task.ConnectorOffset;
 import io.outboxcdc.sql.internal.task.Lsn;
 
 import java.sql.SQLException;
@@ -31,8 +31,8 @@ final class OffsetReview {
      */
     static List<Finding> problems(Pipeline pipeline, SlotContext context, int timeline) {
         String slot = pipeline.slot().orElse("");
-        Optional<StoredOffset> stored = context.connector().flatMap(Connector::offset);
-        Optional<Lsn> offset = stored.flatMap(StoredOffset::farthest);
+        Optional<ConnectorOffset> stored = context.connector().flatMap(ConnectorFacts::knownOffset);
+        Optional<Lsn> offset = stored.flatMap(ConnectorOffset::farthest);
         if (offset.isEmpty()) {
             return List.of();
         }
@@ -51,7 +51,7 @@ final class OffsetReview {
         }
         if (context.slot().isEmpty()) {
             // The offset belongs to another slot, and another check reports the missing one.
-            if (!context.connector().orElseThrow().slot().equals(slot)) {
+            if (!context.connector().orElseThrow().pipeline().slotAsWritten().equals(slot)) {
                 return List.of();
             }
             return List.of(Finding.error(
@@ -111,8 +111,8 @@ final class OffsetReview {
     }
 
     private static String rewind(Pipeline pipeline, SlotContext context, String code) {
-        Connector reader = context.connector().orElseThrow();
-        if (reader.offset().orElseThrow().isCheckedBy(pipeline)) {
+        ConnectorFacts reader = context.connector().orElseThrow();
+        if (pipeline.checksHistoryOf(reader.knownOffset().orElseThrow())) {
             return "deploy with --accept " + code + ": the task resumes at the slot, or fails and names the repair.";
         }
         return forget(reader.name()) + ". If the slot was recreated, run outboxctl slot recover instead.";

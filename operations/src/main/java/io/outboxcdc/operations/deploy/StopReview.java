@@ -5,7 +5,7 @@ import io.outboxcdc.pipeline.check.finding.Finding;
 import io.outboxcdc.pipeline.connect.reader.ConnectorOffsets;
 import io.outboxcdc.pipeline.model.Pipeline;
 import io.outboxcdc.pipeline.model.Router;
-import io.outboxcdc.sql.internal.task.OffsetFacts;
+import io.outboxcdc.sql.internal.task.ConnectorOffset;
 
 import java.util.ArrayList;
 import java.util.List;
@@ -68,7 +68,7 @@ record StopReview(String name, Pipeline running, boolean hasTask) {
             return Optional.of(Finding.warning(
                     code, object(), "no stored offset shows that the snapshot has finished" + effect, fix));
         }
-        return new OffsetFacts(offset.get()).isOfUnfinishedSnapshot()
+        return new ConnectorOffset(offset.get()).isOfUnfinishedSnapshot()
                 ? Optional.of(Finding.error(code, object(), "the snapshot has not finished" + effect, fix))
                 : Optional.empty();
     }

@@ -145,7 +145,7 @@ public record DoctorReport(Pipeline pipeline, List<Finding> findings) {
         List<Finding> findings = new ArrayList<>();
         Facts facts = request.facts(
                 request.settings(),
-                List.of(new Facts.Connector(request.name(), "RUNNING", "", pipeline)),
+                List.of(ConnectorFacts.assumed(request.name(), request.settings())),
                 Optional::empty,
                 findings);
         findings.addAll(Checks.run(pipeline, facts));

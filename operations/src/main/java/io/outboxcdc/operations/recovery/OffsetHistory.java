@@ -5,9 +5,10 @@ import io.outboxcdc.operations.recovery.selection.PassedEvidence;
 import io.outboxcdc.operations.slot.RecoverySession;
 import io.outboxcdc.pipeline.connect.offset.Divergence;
 import io.outboxcdc.pipeline.model.Pipeline;
-import io.outboxcdc.sql.internal.task.OffsetFacts;
+import io.outboxcdc.sql.internal.task.ConnectorOffset;
 import io.outboxcdc.sql.internal.task.OffsetKey;
 import io.outboxcdc.sql.internal.task.PassedTransactions;
+import io.outboxcdc.sql.internal.task.ServerHistory;
 
 import java.sql.Connection;
 import java.sql.SQLException;
@@ -37,19 +38,20 @@ record OffsetHistory(
             OffsetKey.PASSED.removeFrom(offset);
         }
         try (Connection replication = RecoverySession.openReplication(target.address(), TIMEOUT)) {
-            return of(offset, ServerHistory.read(replication));
+            return of(offset, KeptWal.read(replication));
         }
     }
 
-    static OffsetHistory of(Map<String, Object> offset, ServerHistory server) {
-        if (new OffsetFacts(offset).isOfAnotherSystem(server.systemId())) {
+    static OffsetHistory of(Map<String, Object> offset, KeptWal kept) {
+        ServerHistory server = kept.server();
+        if (new ConnectorOffset(offset).isOfAnotherSystem(server.systemId())) {
             return new OffsetHistory(offset, false, false, 0, Optional.empty());
         }
         // Debezium's class stores no timeline, so any promotion may have followed its offset.
         long timeline = Math.max(1, OffsetKey.TIMELINE.number(offset));
         boolean sameTimeline = timeline == server.timeline();
         long shared = sameTimeline ? server.end() : server.fork(timeline).orElse(0L);
-        return new OffsetHistory(offset, true, sameTimeline, shared, server.lostOf(offset));
+        return new OffsetHistory(offset, true, sameTimeline, shared, kept.lostOf(offset));
     }
 
     /** Any promotion counts, because an at-least-once connector delivers beyond its stored offset. */

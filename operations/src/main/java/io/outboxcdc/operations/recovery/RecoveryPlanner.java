@@ -21,6 +21,8 @@ import io.outboxcdc.operations.slot.SlotDatabase;
 import io.outboxcdc.operations.slot.SlotPreconditions;
 import io.outboxcdc.pipeline.Words;
 import io.outboxcdc.pipeline.connect.ReportedState;
+import io.outboxcdc.pipeline.connect.RunState;
+import io.outboxcdc.pipeline.connect.reader.ConnectorFacts;
 import io.outboxcdc.pipeline.model.Shard;
 import io.outboxcdc.pipeline.operation.OperationException;
 import io.outboxcdc.pipeline.operation.ProgressLog;
@@ -182,9 +184,9 @@ public final class RecoveryPlanner {
         coverage = SlotCoverage.UNCHECKED;
         SlotConnector connector = target.connector();
         ReportedState status = connector.status();
-        SlotContext.Connector reader = connector.read();
+        ConnectorFacts reader = connector.read();
         SlotContext found = target.database(connection).read(Optional.of(reader));
-        ConnectorStatus state = stoppedByRecovery && reader.state().equals("STOPPED")
+        ConnectorStatus state = stoppedByRecovery && reader.reported().connector() == RunState.STOPPED
                 ? ConnectorStatus.INTERRUPTED
                 : ConnectorStatus.of(status);
         RecoveryFacts facts = RecoveryFacts.of(

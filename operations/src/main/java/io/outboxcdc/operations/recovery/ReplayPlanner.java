@@ -10,11 +10,13 @@ import io.outboxcdc.operations.recovery.selection.PassedEvidence;
 import io.outboxcdc.operations.recovery.selection.Selection;
 import io.outboxcdc.operations.recovery.selection.SkipReason;
 import io.outboxcdc.operations.slot.SlotContext;
-import io.outboxcdc.pipeline.connect.offset.StoredOffset;
+import io.outboxcdc.pipeline.connect.offset.RecoveryProgress;
+import io.outboxcdc.pipeline.connect.reader.ConnectorFacts;
 import io.outboxcdc.pipeline.kafka.KafkaClients;
 import io.outboxcdc.pipeline.operation.ProgressLog;
 import io.outboxcdc.router.internal.connector.acks.KafkaLogs;
 import io.outboxcdc.router.internal.connector.continuity.KafkaEvidence;
+import io.outboxcdc.sql.internal.task.ConnectorOffset;
 import io.outboxcdc.sql.internal.task.Receipt;
 import io.outboxcdc.sql.internal.task.TaskCode;
 import org.apache.kafka.clients.admin.Admin;
@@ -147,12 +149,12 @@ record ReplayPlanner(
         }
         // On a quiet database, our task's offset has no processed change, but still has a time of the server.
         Optional<Instant> offsetTime = found.connector()
-                .flatMap(SlotContext.Connector::offset)
-                .filter(offset ->
-                        offset.committed().isPresent() && offset.recovery().isEmpty())
+                .flatMap(ConnectorFacts::knownOffset)
+                .filter(offset -> offset.committed().isPresent()
+                        && RecoveryProgress.of(offset).isEmpty())
                 .filter(offset ->
                         offset.processed().isPresent() || offset.timeline().isPresent())
-                .flatMap(StoredOffset::time);
+                .flatMap(ConnectorOffset::time);
         // Later events overtake held ones, so while some are held, a delivered event proves nothing about earlier ones.
         boolean contiguous = intact
                 && StoredHoldSteps.areAllReleased(connection, target)

@@ -14,11 +14,11 @@ import io.outboxcdc.operations.slot.LossEstimator;
 import io.outboxcdc.operations.slot.OtherChanges;
 import io.outboxcdc.operations.slot.RecoverySession;
 import io.outboxcdc.operations.slot.SlotContext;
-import io.outboxcdc.operations.slot.SlotContext.Connector;
 import io.outboxcdc.operations.slot.SlotDatabase;
 import io.outboxcdc.operations.slot.SlotOperation;
 import io.outboxcdc.operations.slot.SlotPreconditions;
 import io.outboxcdc.pipeline.connect.offset.Gap;
+import io.outboxcdc.pipeline.connect.reader.ConnectorFacts;
 import io.outboxcdc.pipeline.operation.OperationException;
 import io.outboxcdc.pipeline.postgres.DatabaseAddress;
 import io.outboxcdc.pipeline.postgres.Sql;
@@ -46,7 +46,7 @@ public record SlotChange(
         DatabaseAddress address,
         String slot,
         OutboxTables tables,
-        Supplier<Optional<Connector>> connector) {
+        Supplier<Optional<ConnectorFacts>> connector) {
 
     /** What the operation would lose, and why it must not be applied, if there is a reason. */
     public record Plan(SlotContext found, SlotOperation operation, Loss loss, List<String> blockers) {}
@@ -59,7 +59,8 @@ public record SlotChange(
     public record PlannedReplay(SlotReplay replay, Rehearsal rehearsal, Optional<List<String>> topics) {}
 
     /** Plans the operation. It is passed as a function, because the target of an advance defaults to the stored offset. */
-    public Plan plan(Optional<Connector> reader, Function<SlotContext, SlotOperation> request) throws SQLException {
+    public Plan plan(Optional<ConnectorFacts> reader, Function<SlotContext, SlotOperation> request)
+            throws SQLException {
         SlotContext found = database().read(reader);
         SlotOperation operation = request.apply(found);
         Loss loss = new LossEstimator(connection, slot).of(found, operation);
@@ -162,7 +163,8 @@ public record SlotChange(
         return tables.named().isEmpty() ? tables.routed(connection) : MappedTable.ids(tables.selected(connection));
     }
 
-    static OperationException incomplete(String slot, SQLException cause, Supplier<Optional<Connector>> connector) {
+    static OperationException incomplete(
+            String slot, SQLException cause, Supplier<Optional<ConnectorFacts>> connector) {
         return new OperationException(
                 "The recovery of slot " + slot + " is incomplete: " + SqlErrors.firstLine(cause) + resumed(connector)
                         + "\nThe events are still in the outbox. Keep the connector stopped and rerun the command.",
@@ -176,28 +178,28 @@ public record SlotChange(
     private void checkOffset(SlotDatabase database, Consumer<String> progress) throws SQLException {
         // The slot is read first, because it never passes the offset of a running connector.
         Optional<ReplicationSlot> current = database.read(Optional.empty()).slot();
-        Optional<Connector> reader = connector.get();
+        Optional<ConnectorFacts> reader = connector.get();
         if (reader.isPresent()
                 && Gap.between(
                                 current.flatMap(ReplicationSlot::confirmed),
-                                reader.get().offset())
+                                reader.get().knownOffset())
                         .isPresent()) {
             throw new OperationException(
                     "Connector " + reader.get().name() + " ran during the recovery and stored a stale offset. "
                             + SlotPreconditions.howToStop(reader.get()) + " Then rerun the command.");
         }
-        reader.filter(each -> !each.isStopped())
+        reader.filter(each -> !each.reported().hasStopped())
                 .ifPresent(
                         each -> progress.accept(
                                 "warning: connector " + each.name()
                                         + " was resumed by something else. The replay is complete, and the connector will deliver it."));
     }
 
-    private static String resumed(Supplier<Optional<Connector>> connector) {
+    private static String resumed(Supplier<Optional<ConnectorFacts>> connector) {
         try {
             return connector
                     .get()
-                    .filter(reader -> !reader.isStopped())
+                    .filter(reader -> !reader.reported().hasStopped())
                     .map(reader -> "\nConnector " + reader.name() + " was resumed during the recovery. "
                             + SlotPreconditions.howToStop(reader))
                     .orElse("");

@@ -3,7 +3,6 @@ package io.outboxcdc.operations.recovery;
 import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.ObjectMapper;
 import com.fasterxml.jackson.databind.node.ArrayNode;
-import io.outboxcdc.operations.slot.SlotContext;
 import io.outboxcdc.pipeline.Reading;
 import io.outboxcdc.pipeline.connect.ConfigCheck;
 import io.outboxcdc.pipeline.connect.ConnectClient;
@@ -146,11 +145,11 @@ public record SlotConnector(
         client.send("PATCH", ConnectClient.path(name) + "/offsets", Map.of("offsets", offsets));
     }
 
-    /** The connector's current state and offset. */
-    public SlotContext.Connector read() {
+    /** The connector's current state and offset. Fails if either cannot be read. */
+    public ConnectorFacts read() {
         ConnectorFacts found = ReportedState.readSettled(this::facts, ConnectorFacts::reported);
         PostgresOnly.require(Pipeline.of(found.config()));
-        return SlotContext.Connector.of(found);
+        return found.withOffset(Reading.known(found.knownOffset()));
     }
 
     private ConnectorFacts facts() {

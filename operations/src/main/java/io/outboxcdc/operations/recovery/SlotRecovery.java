@@ -13,9 +13,10 @@ import io.outboxcdc.pipeline.Poll;
 import io.outboxcdc.pipeline.Words;
 import io.outboxcdc.pipeline.connect.ConnectRestException;
 import io.outboxcdc.pipeline.connect.WorkerAnswer.Demand;
-import io.outboxcdc.pipeline.connect.offset.StoredOffset;
+import io.outboxcdc.pipeline.connect.reader.ConnectorFacts;
 import io.outboxcdc.pipeline.operation.OperationException;
 import io.outboxcdc.pipeline.operation.ProgressLog;
+import io.outboxcdc.sql.internal.task.ConnectorOffset;
 import io.outboxcdc.sql.internal.task.ListPosition;
 import io.outboxcdc.sql.internal.task.OffsetKey;
 import io.outboxcdc.sql.internal.task.OutboxName;
@@ -223,8 +224,8 @@ public final class SlotRecovery {
         try {
             change.run();
         } catch (ConnectRestException e) {
-            SlotContext.Connector now = connector.read();
-            throw now.isStopped() ? e : wasResumed(now);
+            ConnectorFacts now = connector.read();
+            throw now.reported().hasStopped() ? e : wasResumed(now);
         }
     }
 
@@ -233,23 +234,27 @@ public final class SlotRecovery {
      * every attempt. A task that has failed on its old offset has delivered nothing, so the plan holds if the offset is unchanged.
      */
     private void keepStopped(Planned planned) throws SQLException, InterruptedException {
-        SlotContext.Connector found = connector.read();
-        if (found.isStopped()) {
+        ConnectorFacts found = connector.read();
+        if (found.reported().hasStopped()) {
             return;
         }
-        Optional<StoredOffset> oldOffset = planned.context().connector().flatMap(SlotContext.Connector::offset);
+        Optional<ConnectorOffset> oldOffset = planned.context().connector().flatMap(ConnectorFacts::knownOffset);
         boolean mayStopAgain =
                 planned.plan().options().unattended() && oldOffset.isPresent() && connector.stopsAtGaps();
         if (!mayStopAgain) {
             throw wasResumed(found);
         }
         stopConnector();
-        if (!connector.read().offset().equals(oldOffset)) {
+        if (!connector
+                .read()
+                .knownOffset()
+                .map(ConnectorOffset::progress)
+                .equals(oldOffset.map(ConnectorOffset::progress))) {
             throw wasResumed(found);
         }
     }
 
-    private static OperationException wasResumed(SlotContext.Connector reader) {
+    private static OperationException wasResumed(ConnectorFacts reader) {
         return new OperationException("Connector " + reader.name() + " was resumed during the recovery. "
                 + SlotPreconditions.howToStop(reader) + " Then rerun the command.");
     }

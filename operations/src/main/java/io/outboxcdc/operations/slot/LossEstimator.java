@@ -1,9 +1,10 @@
 package io.outboxcdc.operations.slot;
 
-import io.outboxcdc.pipeline.connect.offset.StoredOffset;
+import io.outboxcdc.pipeline.connect.reader.ConnectorFacts;
 import io.outboxcdc.pipeline.postgres.Sql;
 import io.outboxcdc.pipeline.postgres.SqlErrors;
 import io.outboxcdc.pipeline.postgres.catalog.ReplicationSlot;
+import io.outboxcdc.sql.internal.task.ConnectorOffset;
 import io.outboxcdc.sql.internal.task.Jdbc.RowMapper;
 import io.outboxcdc.sql.internal.task.Lsn;
 
@@ -144,11 +145,13 @@ public record LossEstimator(Connection connection, String name) {
 
     private Loss count(SlotContext context, Lsn from, Lsn end, long bytes, String publication) throws SQLException {
         String prefix = context.connector()
-                .flatMap(SlotContext.Connector::messagePrefix)
+                .flatMap(reader -> reader.pipeline().routers().stream()
+                        .flatMap(router -> router.messagePrefix().stream())
+                        .findFirst())
                 .orElse("");
         OffsetDateTime stored = context.connector()
-                .flatMap(SlotContext.Connector::offset)
-                .flatMap(StoredOffset::time)
+                .flatMap(ConnectorFacts::knownOffset)
+                .flatMap(ConnectorOffset::time)
                 .map(time -> time.atOffset(ZoneOffset.UTC))
                 .orElse(OffsetDateTime.MAX);
         Sql.execute(connection, "SET statement_timeout = '" + TIMEOUT + "'");

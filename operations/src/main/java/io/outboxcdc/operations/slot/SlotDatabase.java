@@ -3,6 +3,7 @@ package io.outboxcdc.operations.slot;
 import io.outboxcdc.delivery.table.OutboxTables;
 import io.outboxcdc.delivery.table.UnfinishedList;
 import io.outboxcdc.operations.slot.SlotContext.Server;
+import io.outboxcdc.pipeline.connect.reader.ConnectorFacts;
 import io.outboxcdc.pipeline.postgres.Sql;
 import io.outboxcdc.pipeline.postgres.SqlErrors;
 import io.outboxcdc.pipeline.postgres.catalog.CatalogReader;
@@ -68,7 +69,7 @@ public final class SlotDatabase {
         this.version = connection.getMetaData().getDatabaseMajorVersion();
     }
 
-    public SlotContext read(Optional<SlotContext.Connector> reader) throws SQLException {
+    public SlotContext read(Optional<ConnectorFacts> reader) throws SQLException {
         return new SlotContext(server(), new CatalogReader(connection).slot(name), reader);
     }
 

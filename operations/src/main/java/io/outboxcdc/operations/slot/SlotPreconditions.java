@@ -1,7 +1,7 @@
 package io.outboxcdc.operations.slot;
 
-import io.outboxcdc.operations.slot.SlotContext.Connector;
 import io.outboxcdc.pipeline.check.finding.CommandHints;
+import io.outboxcdc.pipeline.connect.reader.ConnectorFacts;
 import io.outboxcdc.pipeline.postgres.catalog.ReplicationSlot;
 import io.outboxcdc.sql.internal.task.Lsn;
 
@@ -54,9 +54,10 @@ public final class SlotPreconditions {
     public static List<String> unlessIdle(String name, SlotContext context) {
         List<String> problems = new ArrayList<>();
         context.connector()
-                .filter(reader -> !reader.isStopped())
-                .ifPresent(reader -> problems.add("connector " + reader.name() + " is " + reader.state() + " with "
-                        + reader.tasks() + " task(s). " + howToStop(reader)));
+                .filter(reader -> !reader.reported().hasStopped())
+                .ifPresent(reader -> problems.add("connector " + reader.name() + " is "
+                        + reader.reported().connector() + " with "
+                        + reader.reported().tasks().size() + " task(s). " + howToStop(reader)));
         context.slot()
                 .flatMap(ReplicationSlot::activePid)
                 .ifPresent(pid -> problems.add("slot " + name + " is in use by process " + pid
@@ -87,7 +88,7 @@ public final class SlotPreconditions {
         return List.copyOf(guards.problems);
     }
 
-    public static String howToStop(Connector reader) {
+    public static String howToStop(ConnectorFacts reader) {
         return "Stop it with outboxctl stop" + CommandHints.option("--connector", reader.name()) + ". "
                 + RECONCILIATION;
     }
@@ -98,21 +99,22 @@ public final class SlotPreconditions {
         }
     }
 
-    private void reader(Connector reader) {
-        if (!reader.slot().equals(name)) {
-            problems.add("connector " + reader.name() + " reads slot " + reader.slot() + ", not " + name
-                    + ". Check --connector.");
+    private void reader(ConnectorFacts reader) {
+        String read = reader.pipeline().slotAsWritten();
+        if (!read.equals(name)) {
+            problems.add(
+                    "connector " + reader.name() + " reads slot " + read + ", not " + name + ". Check --connector.");
         }
         String database = context.server().database();
-        reader.database()
-                .filter(named -> !named.equals(database))
+        Optional.ofNullable(reader.config().get("database.dbname"))
+                .filter(named -> !named.contains("${") && !named.equals(database))
                 .ifPresent(named -> problems.add("connector " + reader.name() + " reads database " + named + ", not "
                         + database + ". Check --connector and --jdbc-url."));
     }
 
     private static Optional<String> offsetAhead(SlotContext context) {
         return context.connector()
-                .flatMap(reader -> reader.delivered()
+                .flatMap(reader -> context.delivered()
                         .filter(offset -> offset.isAfter(context.server().end()))
                         .map(offset -> "connector " + reader.name() + " has stored offset " + offset
                                 + ", and the WAL of this server ends at "
@@ -194,7 +196,7 @@ public final class SlotPreconditions {
      * events.
      */
     private static String staleOffset(SlotContext context, Lsn offset, String why) {
-        String connector = context.connector().map(Connector::name).orElse("");
+        String connector = context.connector().map(ConnectorFacts::name).orElse("");
         return "Kafka Connect stores offset " + offset + " for connector " + connector + ", " + why
                 + ": at its next start the connector would fail or silently skip events. Delete it with "
                 + CommandHints.deleteOffset(connector);

@@ -1,15 +1,18 @@
 package io.outboxcdc.operations.deploy;
 
 import io.outboxcdc.operations.slot.SlotContext;
-import io.outboxcdc.operations.slot.SlotContext.Connector;
 import io.outboxcdc.operations.slot.SlotContext.Server;
+import io.outboxcdc.pipeline.Reading;
 import io.outboxcdc.pipeline.check.finding.Finding;
-import io.outboxcdc.pipeline.connect.offset.StoredOffset;
-import io.outboxcdc.pipeline.connect.offset.WorkerSettings;
+import io.outboxcdc.pipeline.connect.ReportedState;
+import io.outboxcdc.pipeline.connect.RunState;
+import io.outboxcdc.pipeline.connect.reader.ConnectorFacts;
 import io.outboxcdc.pipeline.model.Pipeline;
 import io.outboxcdc.pipeline.postgres.catalog.ReplicationSlot;
 import io.outboxcdc.pipeline.postgres.slot.SlotRegistration;
+import io.outboxcdc.sql.internal.task.ConnectorOffset;
 import io.outboxcdc.sql.internal.task.Lsn;
+import io.outboxcdc.sql.internal.task.OffsetKey;
 import io.outboxcdc.sql.internal.task.SlotRow;
 import org.jspecify.annotations.Nullable;
 import org.junit.jupiter.api.Test;
@@ -20,7 +23,6 @@ import java.time.Instant;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
-import java.util.Set;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
@@ -87,26 +89,21 @@ class OffsetReviewTest {
     void anOffsetOfAnEarlierTimelineIsLeftToATaskThatChecksIt(
             String plugin, @Nullable Integer timeline, String slot, @Nullable String code) {
         Optional<Lsn> at = Optional.of(Lsn.parse("0/40"));
-        StoredOffset offset = new StoredOffset(
-                at,
-                at,
-                at,
-                Optional.empty(),
-                Optional.ofNullable(timeline),
-                Optional.empty(),
-                Optional.empty(),
-                Optional.empty(),
-                WorkerSettings.UNKNOWN,
-                Set.of());
-        Connector reader = new Connector(
+        ConnectorOffset offset = new ConnectorOffset(Map.of(
+                "lsn_commit",
+                at.orElseThrow().position(),
+                "lsn_proc",
+                at.orElseThrow().position(),
+                "lsn",
+                at.orElseThrow().position(),
+                OffsetKey.TIMELINE.key,
+                timeline == null ? 0 : timeline));
+        ConnectorFacts reader = new ConnectorFacts(
                 "orders",
-                "STOPPED",
-                0,
-                "outbox",
-                Optional.empty(),
-                Optional.empty(),
-                Optional.empty(),
-                Optional.of(offset));
+                "",
+                new ReportedState("orders", RunState.STOPPED, "", List.of()),
+                Map.of("slot.name", "outbox"),
+                Reading.known(Optional.of(offset)));
         SlotContext promoted = context(slot, null, slot);
         Pipeline pipeline = Pipeline.of(Map.of("slot.name", "outbox", "connector.class", plugin));
 
@@ -157,30 +154,21 @@ class OffsetReviewTest {
                         false,
                         Optional.empty(),
                         Optional.of(confirmed)));
-        Optional<StoredOffset> stored = Optional.ofNullable(offset)
+        Optional<ConnectorOffset> stored = Optional.ofNullable(offset)
                 .map(Lsn::parse)
-                .map(position -> new StoredOffset(
-                        Optional.of(position),
-                        Optional.empty(),
-                        Optional.empty(),
-                        Optional.empty(),
-                        Optional.empty(),
-                        Optional.empty(),
-                        Optional.empty(),
-                        Optional.empty(),
-                        WorkerSettings.UNKNOWN,
-                        Set.of()));
+                .map(position -> new ConnectorOffset(Map.of("lsn_commit", position.position())));
         return new SlotContext(
                 server,
                 found,
-                Optional.of(new Connector(
+                Optional.of(new ConnectorFacts(
                         "orders",
-                        "RUNNING",
-                        1,
-                        "outbox",
-                        Optional.empty(),
-                        Optional.empty(),
-                        Optional.empty(),
-                        stored)));
+                        "",
+                        new ReportedState(
+                                "orders",
+                                RunState.RUNNING,
+                                "",
+                                List.of(new ReportedState.Task(0, RunState.RUNNING, "", "", Optional.empty()))),
+                        Map.of("slot.name", "outbox"),
+                        Reading.known(stored))));
     }
 }

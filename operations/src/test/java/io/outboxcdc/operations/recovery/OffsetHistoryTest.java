@@ -3,6 +3,7 @@ package io.outboxcdc.operations.recovery;
 import io.outboxcdc.pipeline.connect.offset.Divergence;
 import io.outboxcdc.sql.internal.task.Lsn;
 import io.outboxcdc.sql.internal.task.OffsetKey;
+import io.outboxcdc.sql.internal.task.ServerHistory;
 import org.jspecify.annotations.Nullable;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -84,7 +85,7 @@ class OffsetHistoryTest {
 
     @Test
     void noLabelIsLeftForAnotherSystemOrATaskThatDoesNotKnowThem() {
-        ServerHistory server = server(2, 300L, null);
+        KeptWal server = server(2, 300L, null);
 
         assertThat(OffsetHistory.of(offsetAt(950, "8"), server).divergenceLabels())
                 .isEmpty();
@@ -97,14 +98,10 @@ class OffsetHistoryTest {
                 Map.of(OffsetKey.COMMIT.key, position, OffsetKey.TIMELINE.key, 1L, OffsetKey.SYSTEM_ID.key, system));
     }
 
-    private static ServerHistory server(long timeline, @Nullable Long fork, @Nullable Long replayed) {
-        return new ServerHistory(
-                "7",
-                timeline,
-                900,
-                Optional.ofNullable(fork)
-                        .map(position -> "1\t" + new Lsn(position) + "\tno recovery target specified\n"),
-                Optional.ofNullable(replayed).map(end -> new ServerHistory.Replay(50, end)),
+    private static KeptWal server(long timeline, @Nullable Long fork, @Nullable Long replayed) {
+        return new KeptWal(
+                new ServerHistory("7", timeline, fork == null ? Map.of() : Map.of(1L, fork), 900),
+                Optional.ofNullable(replayed).map(end -> new KeptWal.Replay(50, end)),
                 NOW);
     }
 }

@@ -9,13 +9,17 @@ import io.outboxcdc.operations.recovery.selection.OlderRows;
 import io.outboxcdc.operations.recovery.selection.RemovedCounts;
 import io.outboxcdc.operations.replay.InsertOrder;
 import io.outboxcdc.operations.slot.SlotContext;
+import io.outboxcdc.pipeline.Reading;
+import io.outboxcdc.pipeline.connect.ReportedState;
+import io.outboxcdc.pipeline.connect.RunState;
 import io.outboxcdc.pipeline.connect.TaskFailure;
-import io.outboxcdc.pipeline.connect.offset.StoredOffset;
-import io.outboxcdc.pipeline.connect.offset.WorkerSettings;
+import io.outboxcdc.pipeline.connect.reader.ConnectorFacts;
 import io.outboxcdc.pipeline.model.Pipeline;
 import io.outboxcdc.pipeline.postgres.catalog.ReplicationSlot;
 import io.outboxcdc.pipeline.postgres.slot.SlotRegistration;
+import io.outboxcdc.sql.internal.task.ConnectorOffset;
 import io.outboxcdc.sql.internal.task.Lsn;
+import io.outboxcdc.sql.internal.task.OffsetKey;
 import io.outboxcdc.sql.internal.task.SlotRow;
 import org.jspecify.annotations.Nullable;
 import org.junit.jupiter.api.Test;
@@ -27,7 +31,6 @@ import java.time.Instant;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
-import java.util.Set;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
@@ -172,25 +175,24 @@ class RecoveryPlanTest {
                         false,
                         Optional.empty(),
                         Optional.of(new Lsn(confirmed)))),
-                Optional.of(new SlotContext.Connector(
+                Optional.of(new ConnectorFacts(
                         "outbox",
-                        "RUNNING",
-                        1,
-                        "outbox",
-                        Optional.empty(),
-                        Optional.empty(),
-                        Optional.empty(),
-                        stored.map(each -> new StoredOffset(
-                                stored,
-                                stored,
-                                stored,
-                                Optional.empty(),
-                                Optional.empty(),
-                                Optional.empty(),
-                                Optional.empty(),
-                                Optional.ofNullable(system),
-                                WorkerSettings.UNKNOWN,
-                                Set.of())))));
+                        "",
+                        new ReportedState(
+                                "outbox",
+                                RunState.RUNNING,
+                                "",
+                                List.of(new ReportedState.Task(0, RunState.RUNNING, "", "", Optional.empty()))),
+                        Map.of("slot.name", "outbox"),
+                        Reading.known(stored.map(each -> new ConnectorOffset(Map.of(
+                                "lsn_commit",
+                                stored.orElseThrow().position(),
+                                "lsn_proc",
+                                stored.orElseThrow().position(),
+                                "lsn",
+                                stored.orElseThrow().position(),
+                                OffsetKey.SYSTEM_ID.key,
+                                system == null ? "" : system)))))));
 
         assertThat(RecoveryFacts.of(
                                 Pipeline.of(Map.of()),

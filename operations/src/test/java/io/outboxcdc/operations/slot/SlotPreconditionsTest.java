@@ -1,19 +1,21 @@
 package io.outboxcdc.operations.slot;
 
-import io.outboxcdc.operations.slot.SlotContext.Connector;
 import io.outboxcdc.operations.slot.SlotContext.Server;
-import io.outboxcdc.pipeline.connect.offset.StoredOffset;
-import io.outboxcdc.pipeline.connect.offset.WorkerSettings;
+import io.outboxcdc.pipeline.Reading;
+import io.outboxcdc.pipeline.connect.ReportedState;
+import io.outboxcdc.pipeline.connect.RunState;
+import io.outboxcdc.pipeline.connect.reader.ConnectorFacts;
 import io.outboxcdc.pipeline.postgres.catalog.ReplicationSlot;
 import io.outboxcdc.pipeline.postgres.slot.SlotRegistration;
+import io.outboxcdc.sql.internal.task.ConnectorOffset;
 import io.outboxcdc.sql.internal.task.Lsn;
 import io.outboxcdc.sql.internal.task.SlotRow;
 import org.junit.jupiter.api.Test;
 
 import java.time.Instant;
 import java.util.List;
+import java.util.Map;
 import java.util.Optional;
-import java.util.Set;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
@@ -93,25 +95,18 @@ class SlotPreconditionsTest {
 
     private static List<String> problems(Server server, String database, Lsn offset, Loss loss) {
         Optional<Lsn> stored = Optional.of(offset);
-        Connector reader = new Connector(
+        ConnectorFacts reader = new ConnectorFacts(
                 "outbox",
-                "STOPPED",
-                0,
-                "outbox",
-                Optional.of(database),
-                Optional.of("outbox"),
-                Optional.empty(),
-                Optional.of(new StoredOffset(
-                        stored,
-                        stored,
-                        stored,
-                        Optional.empty(),
-                        Optional.empty(),
-                        Optional.empty(),
-                        Optional.empty(),
-                        Optional.empty(),
-                        WorkerSettings.UNKNOWN,
-                        Set.of())));
+                "",
+                new ReportedState("outbox", RunState.STOPPED, "", List.of()),
+                Map.of("slot.name", "outbox", "database.dbname", database, "publication.name", "outbox"),
+                Reading.known(Optional.of(new ConnectorOffset(Map.of(
+                        "lsn_commit",
+                        stored.orElseThrow().position(),
+                        "lsn_proc",
+                        stored.orElseThrow().position(),
+                        "lsn",
+                        stored.orElseThrow().position())))));
         ReplicationSlot slot = new ReplicationSlot(
                 "pgoutput",
                 "shop",

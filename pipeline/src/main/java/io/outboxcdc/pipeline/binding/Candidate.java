@@ -1,10 +1,10 @@
 package io.outboxcdc.pipeline.binding;
 
 import io.outboxcdc.pipeline.binding.ServerEvidence.Registration;
-import io.outboxcdc.pipeline.connect.offset.StoredOffset;
 import io.outboxcdc.pipeline.connect.reader.ConnectorFacts;
 import io.outboxcdc.pipeline.model.Pipeline;
 import io.outboxcdc.pipeline.model.SlotNames;
+import io.outboxcdc.sql.internal.task.ConnectorOffset;
 import io.outboxcdc.sql.internal.task.Lsn;
 
 import java.util.Locale;
@@ -28,10 +28,10 @@ record Candidate(ConnectorFacts connector, Optional<OffsetLook> look, ServerEvid
      * @param confirmed the slot's position before the offset was read
      * @param end of the WAL afterwards
      */
-    record OffsetLook(Optional<Lsn> confirmed, Optional<StoredOffset> offset, Lsn end) {
+    record OffsetLook(Optional<Lsn> confirmed, Optional<ConnectorOffset> offset, Lsn end) {
 
         private Optional<Lsn> position() {
-            return offset.flatMap(StoredOffset::farthest);
+            return offset.flatMap(ConnectorOffset::farthest);
         }
 
         private boolean isBetweenEndAnd(Optional<Lsn> start) {
@@ -162,7 +162,7 @@ record Candidate(ConnectorFacts connector, Optional<OffsetLook> look, ServerEvid
             return false;
         }
         OffsetLook seen = look.orElseThrow();
-        boolean slotMayLead = offset().filter(StoredOffset::slotMayLead).isPresent();
+        boolean slotMayLead = offset().filter(ConnectorOffset::slotMayLead).isPresent();
         return hasOtherSystemId()
                 || (!slotIsActive()
                         && !seen.isBetweenEndAnd(
@@ -179,11 +179,11 @@ record Candidate(ConnectorFacts connector, Optional<OffsetLook> look, ServerEvid
         return connector.pipeline();
     }
 
-    private Optional<StoredOffset> offset() {
+    private Optional<ConnectorOffset> offset() {
         return look.flatMap(OffsetLook::offset);
     }
 
     private Optional<String> identifier() {
-        return offset().flatMap(StoredOffset::systemIdentifier);
+        return offset().flatMap(ConnectorOffset::systemId);
     }
 }

@@ -3,13 +3,13 @@ package io.outboxcdc.pipeline.binding;
 import io.outboxcdc.pipeline.Reading;
 import io.outboxcdc.pipeline.binding.Candidate.OffsetLook;
 import io.outboxcdc.pipeline.binding.ServerEvidence.Slot;
-import io.outboxcdc.pipeline.connect.offset.StoredOffset;
 import io.outboxcdc.pipeline.connect.reader.ConnectReader;
 import io.outboxcdc.pipeline.connect.reader.ConnectTarget;
 import io.outboxcdc.pipeline.connect.reader.ConnectorFacts;
 import io.outboxcdc.pipeline.model.Pipeline;
 import io.outboxcdc.pipeline.model.Shard;
 import io.outboxcdc.pipeline.postgres.DatabaseAddress;
+import io.outboxcdc.sql.internal.task.ConnectorOffset;
 import io.outboxcdc.sql.internal.task.Lsn;
 
 import java.sql.Connection;
@@ -151,7 +151,7 @@ public final class ConnectorSearch {
         // Slot, offset, end of the WAL: in this order, concurrent progress cannot look like a mismatch.
         Optional<Lsn> confirmed =
                 Optional.ofNullable(reader.slots().get(candidate.slot())).flatMap(Slot::confirmed);
-        Reading<Optional<StoredOffset>> answer = connect.offsetOf(candidate.connector());
+        Reading<Optional<ConnectorOffset>> answer = connect.offsetOf(candidate.connector());
         Lsn end = reader.end();
         Optional<OffsetLook> look = answer.value().map(offset -> new OffsetLook(confirmed, offset, end));
         offsetCache.put(candidate, look, System.nanoTime());

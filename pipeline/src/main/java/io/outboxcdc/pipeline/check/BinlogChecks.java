@@ -1,5 +1,7 @@
 package io.outboxcdc.pipeline.check;
 
+import io.outboxcdc.pipeline.connect.RunState;
+import io.outboxcdc.pipeline.connect.reader.ConnectorFacts;
 import io.outboxcdc.pipeline.model.Pipeline;
 import io.outboxcdc.pipeline.model.Router;
 
@@ -29,10 +31,10 @@ final class BinlogChecks {
                         "Set it to route.");
             }
         }
-        for (Facts.Connector other : facts.connectors()) {
+        for (ConnectorFacts other : facts.connectors()) {
             if (other.name().equals(facts.name())) {
                 identity(pipeline, other.pipeline(), out);
-            } else if (!other.state().equals("STOPPED")) {
+            } else if (other.reported().connector() != RunState.STOPPED) {
                 neighbour(pipeline, other, out);
             }
         }
@@ -52,7 +54,7 @@ final class BinlogChecks {
         }
     }
 
-    private static void neighbour(Pipeline pipeline, Facts.Connector other, Findings out) {
+    private static void neighbour(Pipeline pipeline, ConnectorFacts other, Findings out) {
         unique(PREFIX, "their heartbeats and metrics mix", pipeline, other, out);
         unique("schema.history.internal.kafka.topic", "their table definitions mix", pipeline, other, out);
         if (pipeline.server().equals(other.pipeline().server())) {
@@ -60,7 +62,7 @@ final class BinlogChecks {
         }
     }
 
-    private static void unique(String key, String effect, Pipeline pipeline, Facts.Connector other, Findings out) {
+    private static void unique(String key, String effect, Pipeline pipeline, ConnectorFacts other, Findings out) {
         if (pipeline.settings().text(key).isPresent() && !pipeline.differsFrom(other.pipeline(), key)) {
             out.error(
                     key.equals(PREFIX) ? "TOPIC_PREFIX_SHARED" : key,

@@ -1,6 +1,7 @@
 package io.outboxcdc.pipeline.check;
 
-import io.outboxcdc.pipeline.check.Facts.Connector;
+import io.outboxcdc.pipeline.connect.RunState;
+import io.outboxcdc.pipeline.connect.reader.ConnectorFacts;
 import io.outboxcdc.pipeline.model.Pipeline;
 
 import java.util.List;
@@ -12,10 +13,10 @@ final class ConnectorChecks {
 
     static void run(Pipeline pipeline, Facts facts, Findings out) {
         HeartbeatChecks.run(pipeline, facts, out);
-        for (Connector connector : facts.connectors()) {
+        for (ConnectorFacts connector : facts.connectors()) {
             if (connector.name().equals(facts.name())) {
                 deployed(pipeline, connector, out);
-            } else if (!connector.state().equals("STOPPED")) {
+            } else if (connector.reported().connector() != RunState.STOPPED) {
                 neighbour(pipeline, connector, out);
             }
         }
@@ -48,7 +49,7 @@ final class ConnectorChecks {
                         + " --accept " + Checks.NAME_TAKEN + ".");
     }
 
-    private static void deployed(Pipeline pipeline, Connector deployed, Findings out) {
+    private static void deployed(Pipeline pipeline, ConnectorFacts deployed, Findings out) {
         identity(pipeline, deployed.pipeline(), out);
         if (!pipeline.usesOutboxConnector()) {
             debeziumsClass(pipeline, deployed.version(), out);
@@ -85,7 +86,7 @@ final class ConnectorChecks {
      * Checks for conflicts with another connector. A second connector on a slot reports RUNNING and waits forever, or takes over
      * when the first stops.
      */
-    private static void neighbour(Pipeline pipeline, Connector other, Findings out) {
+    private static void neighbour(Pipeline pipeline, ConnectorFacts other, Findings out) {
         boolean postgres =
                 other.pipeline().settings().plugin("connector.class").matches("(Outbox|Postgres)(Connector)?");
         if (!postgres) {

@@ -1,11 +1,13 @@
 package io.outboxcdc.pipeline.check;
 
 import io.outboxcdc.pipeline.check.finding.Finding;
+import io.outboxcdc.pipeline.connect.reader.ConnectorFacts;
 import io.outboxcdc.pipeline.kafka.KafkaAcls;
 import io.outboxcdc.pipeline.kafka.KafkaCluster;
 import io.outboxcdc.pipeline.model.ConnectorSettings;
 import io.outboxcdc.pipeline.model.Pipeline;
 import io.outboxcdc.sql.internal.task.MarkerDefect;
+import io.outboxcdc.sql.internal.task.OffsetKey;
 
 import java.util.HashMap;
 import java.util.List;
@@ -21,7 +23,9 @@ final class KafkaChecks {
     static void run(Pipeline pipeline, Facts facts, Findings out) {
         collisions(pipeline, facts.kafka().map(KafkaCluster::topicNames).orElse(Set.of()), out);
         Optional<Boolean> guarded = pipeline.usesOutboxConnector()
-                ? facts.deployed().flatMap(Facts.Connector::deliveryGuard)
+                ? facts.deployed()
+                        .flatMap(ConnectorFacts::storedOffset)
+                        .flatMap(offset -> OffsetKey.DELIVERY_GUARD.findBoolean(offset.values()))
                 : Optional.of(false);
         if (pipeline.usesOutboxConnector() && !guarded.orElse(true)) {
             out.warn(

@@ -1,7 +1,9 @@
 package io.outboxcdc.pipeline.check;
 
 import io.outboxcdc.pipeline.check.finding.Finding;
+import io.outboxcdc.pipeline.connect.reader.ConnectorFacts;
 import io.outboxcdc.pipeline.model.Pipeline;
+import io.outboxcdc.sql.internal.task.ConnectorOffset;
 import io.outboxcdc.sql.internal.task.Safeguard;
 
 import java.util.Set;
@@ -18,12 +20,13 @@ final class SafeguardChecks {
     private SafeguardChecks() {}
 
     static void run(Pipeline pipeline, Facts facts, Findings out) {
-        Set<String> off = facts.deployed()
+        Set<Safeguard> off = facts.deployed()
                 .filter(connector -> pipeline.usesOutboxConnector())
-                .map(Facts.Connector::safeguardsOff)
+                .flatMap(ConnectorFacts::storedOffset)
+                .map(ConnectorOffset::safeguardsOff)
                 .orElse(Set.of());
         for (Safeguard safeguard : Safeguard.values()) {
-            if (off.contains(safeguard.name())) {
+            if (off.contains(safeguard)) {
                 out.add(
                         OF_RUNTIME.contains(safeguard) ? Finding.Level.WARNING : Finding.Level.INFO,
                         "SAFEGUARD_OFF",

@@ -1,6 +1,7 @@
 package io.outboxcdc.pipeline.check;
 
 import io.outboxcdc.pipeline.check.finding.Finding;
+import io.outboxcdc.pipeline.connect.reader.ConnectorFacts;
 import io.outboxcdc.pipeline.model.ColumnRole;
 import io.outboxcdc.pipeline.model.Pipeline;
 import io.outboxcdc.pipeline.model.Router;
@@ -68,7 +69,7 @@ record ShardChecks(Pipeline pipeline, Facts facts, Shard own, Findings out) {
      * drained.
      */
     private void uncheckedStart() {
-        for (Facts.Connector other : facts.connectors()) {
+        for (ConnectorFacts other : facts.connectors()) {
             Shard shard = Shard.of(other.pipeline().slot().orElse(""));
             if (shard.base().equals(own.base())
                     && shard.count() != own.count()
@@ -165,7 +166,7 @@ record ShardChecks(Pipeline pipeline, Facts facts, Shard own, Findings out) {
     }
 
     private void sibling(ShardPublication found, Findings slot) {
-        Optional<Facts.Connector> connector = facts.connectors().stream()
+        Optional<ConnectorFacts> connector = facts.connectors().stream()
                 .filter(other ->
                         other.pipeline().slot().equals(Optional.of(found.shard().slot()))
                                 && other.pipeline().database().equals(pipeline.database()))

@@ -117,6 +117,11 @@ public record ReportedState(String name, RunState connector, String trace, List<
         return hasFailed() ? FAILED : connector;
     }
 
+    /** Whether a stop has completed. */
+    public boolean hasStopped() {
+        return connector == STOPPED && tasks.isEmpty();
+    }
+
     /** Whether it is halted, or may be so without showing it. */
     public boolean mayBeStopped() {
         return isHalted() || mayHideStop();

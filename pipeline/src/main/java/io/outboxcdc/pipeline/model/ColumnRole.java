@@ -1,15 +1,17 @@
 package io.outboxcdc.pipeline.model;
 
+import io.outboxcdc.sql.internal.task.RouterDefaults;
+
 import java.util.List;
 import java.util.stream.Stream;
 
 /** What a router uses a column for. */
 public enum ColumnRole {
-    ID("table.field.event.id", "id", ""),
-    AGGREGATE_TYPE("route.by.field", "aggregatetype", "aggregate_type"),
-    KEY("table.field.event.key", "aggregateid", "aggregate_id"),
-    EVENT_TYPE("table.field.event.type", "type", "event_type"),
-    PAYLOAD("table.field.event.payload", "payload", ""),
+    ID("table.field.event.id", RouterDefaults.ID_COLUMN, ""),
+    AGGREGATE_TYPE("route.by.field", RouterDefaults.AGGREGATE_TYPE_COLUMN, RouterDefaults.AGGREGATE_TYPE_FALLBACK),
+    KEY("table.field.event.key", RouterDefaults.KEY_COLUMN, RouterDefaults.KEY_FALLBACK),
+    EVENT_TYPE("table.field.event.type", RouterDefaults.EVENT_TYPE_COLUMN, RouterDefaults.EVENT_TYPE_FALLBACK),
+    PAYLOAD("table.field.event.payload", RouterDefaults.PAYLOAD_COLUMN, ""),
     HEADERS("table.field.event.headers", "", ""),
     TIMESTAMP("table.field.event.timestamp", "", ""),
     SCHEMA_VERSION("table.field.event.schema.version", "", "");

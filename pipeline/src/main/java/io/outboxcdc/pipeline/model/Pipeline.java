@@ -2,6 +2,7 @@ package io.outboxcdc.pipeline.model;
 
 import io.outboxcdc.sql.TableName;
 import io.outboxcdc.sql.internal.task.ConnectorDefaults;
+import io.outboxcdc.sql.internal.task.ConnectorOffset;
 
 import java.util.ArrayList;
 import java.util.HashMap;
@@ -74,6 +75,22 @@ public record Pipeline(ConnectorSettings settings, List<Router> routers, boolean
     public Optional<String> publication() {
         return settings.resolved("publication.name", "dbz_publication")
                 .filter(name -> settings.keyword("plugin.name", "decoderbufs").equals("pgoutput"));
+    }
+
+    /** The slot's name, with a reference to a config provider left in place. */
+    public String slotAsWritten() {
+        return settings.raw().getOrDefault("slot.name", "debezium").trim();
+    }
+
+    public String publicationAsWritten() {
+        return settings.raw()
+                .getOrDefault("publication.name", "dbz_publication")
+                .trim();
+    }
+
+    /** Whether the task will compare the offset with the server's history before reading. Older plugins store no timeline, and do not. */
+    public boolean checksHistoryOf(ConnectorOffset offset) {
+        return offset.timeline().isPresent() && usesOutboxConnector();
     }
 
     public String publicationAutocreateMode() {

@@ -1,5 +1,7 @@
 package io.outboxcdc.pipeline.model;
 
+import io.outboxcdc.sql.internal.task.RouterDefaults;
+
 import java.util.Collection;
 import java.util.List;
 import java.util.Locale;
@@ -117,14 +119,14 @@ public record Router(String alias, boolean stock, ConnectorSettings options) {
     public Optional<String> deadLetterTopic() {
         return stock || options.keyword("on.invalid.event", "").equals("fail")
                 ? Optional.empty()
-                : options.resolved("dead.letter.topic", "outbox.dead-letter");
+                : options.resolved("dead.letter.topic", RouterDefaults.DEAD_LETTER_TOPIC);
     }
 
     /** The size above which an event becomes a dead letter. The stock router has no limit. */
     public Optional<Long> maxRecordBytes() {
         return stock || options.isReference("max.record.bytes")
                 ? Optional.empty()
-                : options.number("max.record.bytes").or(() -> Optional.of(1_000_000L));
+                : options.number("max.record.bytes").or(() -> Optional.of((long) RouterDefaults.MAX_RECORD_BYTES));
     }
 
     /** The topic for an aggregate type; empty when the router rejects the type or its options cannot be evaluated. */
@@ -133,7 +135,7 @@ public record Router(String alias, boolean stock, ConnectorSettings options) {
             return Optional.empty();
         }
         try {
-            Matcher type = Pattern.compile(options.text("route.topic.regex").orElse("(?<routedByValue>.*)"))
+            Matcher type = Pattern.compile(options.text("route.topic.regex").orElse(RouterDefaults.TOPIC_REGEX))
                     .matcher(aggregateType);
             if (type.matches()) {
                 return Optional.of(type.replaceFirst(replacement()));
@@ -172,6 +174,6 @@ public record Router(String alias, boolean stock, ConnectorSettings options) {
     }
 
     private String replacement() {
-        return options.text(REPLACEMENT).orElse("outbox.event.${routedByValue}");
+        return options.text(REPLACEMENT).orElse(RouterDefaults.TOPIC_REPLACEMENT);
     }
 }

@@ -8,9 +8,9 @@ import io.outboxcdc.pipeline.binding.ServerEvidence.Registration;
 import io.outboxcdc.pipeline.binding.ServerEvidence.Slot;
 import io.outboxcdc.pipeline.connect.ReportedState;
 import io.outboxcdc.pipeline.connect.RunState;
-import io.outboxcdc.pipeline.connect.offset.StoredOffset;
 import io.outboxcdc.pipeline.connect.reader.ConnectReader;
 import io.outboxcdc.pipeline.connect.reader.ConnectorFacts;
+import io.outboxcdc.sql.internal.task.ConnectorOffset;
 import io.outboxcdc.sql.internal.task.Lsn;
 import io.outboxcdc.sql.internal.task.OffsetKey;
 
@@ -130,7 +130,7 @@ final class Scene {
                         prior.computeIfAbsent(word, key -> new HashSet<>()).add(name));
     }
 
-    private static Optional<StoredOffset> offset(Map<String, String> words) {
+    private static Optional<ConnectorOffset> offset(Map<String, String> words) {
         return Optional.ofNullable(words.get("at")).map(megabytes -> {
             Map<String, Object> offset = new HashMap<>();
             OffsetKey.LSN.put(offset, (long) (Double.parseDouble(megabytes) * MB));

@@ -1,6 +1,7 @@
 package io.outboxcdc.pipeline.check;
 
 import io.outboxcdc.pipeline.check.finding.Finding;
+import io.outboxcdc.pipeline.connect.reader.ConnectorFacts;
 import io.outboxcdc.pipeline.model.Pipeline;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -56,7 +57,7 @@ class BinlogChecksTest {
     private static List<String> codes(Pipeline pipeline, String name, Pipeline deployed) {
         Facts facts = new Facts(
                 "outbox",
-                List.of(new Facts.Connector(name, "RUNNING", "", deployed)),
+                List.of(ConnectorFacts.assumed(name, deployed.settings().raw())),
                 Optional.empty(),
                 Optional.empty());
         return Checks.run(pipeline, facts).stream().map(Finding::code).toList();

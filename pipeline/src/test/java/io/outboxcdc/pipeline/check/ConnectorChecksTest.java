@@ -1,7 +1,10 @@
 package io.outboxcdc.pipeline.check;
 
-import io.outboxcdc.pipeline.check.Facts.Connector;
+import io.outboxcdc.pipeline.Reading;
 import io.outboxcdc.pipeline.check.finding.Finding;
+import io.outboxcdc.pipeline.connect.ReportedState;
+import io.outboxcdc.pipeline.connect.RunState;
+import io.outboxcdc.pipeline.connect.reader.ConnectorFacts;
 import io.outboxcdc.pipeline.model.Pipeline;
 import org.junit.jupiter.api.Test;
 
@@ -26,7 +29,12 @@ class ConnectorChecksTest {
         assertThat(findings(
                         Shipped.with(),
                         running("outbox"),
-                        new Connector("old", "STOPPED", "", Shipped.with()),
+                        new ConnectorFacts(
+                                "old",
+                                "",
+                                new ReportedState("old", RunState.STOPPED, "", List.of()),
+                                Shipped.with().settings().raw(),
+                                Reading.known(Optional.empty())),
                         running("far", "database.hostname=other", "topic.prefix=far")))
                 .isEmpty();
     }
@@ -41,7 +49,7 @@ class ConnectorChecksTest {
 
     @Test
     void anotherServiceMayNotReplaceAConnectorButAFailoverMayMoveIt() {
-        Connector shop = running("outbox", "database.dbname=shop");
+        ConnectorFacts shop = running("outbox", "database.dbname=shop");
 
         assertThat(findings(Shipped.with("database.dbname=billing"), shop))
                 .extracting(Finding::code, Finding::blocksDeployment)
@@ -61,11 +69,11 @@ class ConnectorChecksTest {
                 .containsExactly("errors.tolerance");
     }
 
-    private static Connector running(String name, String... changes) {
-        return new Connector(name, "RUNNING", "", Shipped.with(changes));
+    private static ConnectorFacts running(String name, String... changes) {
+        return ConnectorFacts.assumed(name, Shipped.with(changes).settings().raw());
     }
 
-    private static List<Finding> findings(Pipeline pipeline, Connector... deployed) {
+    private static List<Finding> findings(Pipeline pipeline, ConnectorFacts... deployed) {
         return Checks.run(pipeline, new Facts("outbox", List.of(deployed), Optional.empty(), Optional.empty()));
     }
 }

@@ -1,6 +1,7 @@
 package io.outboxcdc.pipeline.check;
 
 import io.outboxcdc.pipeline.check.finding.Finding;
+import io.outboxcdc.pipeline.connect.reader.ConnectorFacts;
 import io.outboxcdc.pipeline.model.Pipeline;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -55,7 +56,7 @@ class ConverterChecksTest {
         Pipeline running = pipeline(STOCK + "value.converter=ByteArray heartbeat.interval.ms=0");
         Facts facts = new Facts(
                 "outbox",
-                List.of(new Facts.Connector("outbox", "RUNNING", "", running)),
+                List.of(ConnectorFacts.assumed("outbox", running.settings().raw())),
                 Optional.empty(),
                 Optional.empty());
 
@@ -78,7 +79,7 @@ class ConverterChecksTest {
         Pipeline running = pipeline(setting);
         Facts facts = new Facts(
                 "outbox",
-                List.of(new Facts.Connector("outbox", "RUNNING", "", running)),
+                List.of(ConnectorFacts.assumed("outbox", running.settings().raw())),
                 Optional.empty(),
                 Optional.empty());
 

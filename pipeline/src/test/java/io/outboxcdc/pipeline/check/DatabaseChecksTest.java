@@ -1,6 +1,7 @@
 package io.outboxcdc.pipeline.check;
 
 import io.outboxcdc.pipeline.check.finding.Finding;
+import io.outboxcdc.pipeline.connect.reader.ConnectorFacts;
 import io.outboxcdc.pipeline.model.Pipeline;
 import io.outboxcdc.pipeline.postgres.catalog.Catalog;
 import io.outboxcdc.pipeline.postgres.catalog.Catalog.Publication;
@@ -27,7 +28,7 @@ class DatabaseChecksTest {
     private static final TableName OUTBOX = TableName.parse("outbox");
 
     private Pipeline pipeline = Shipped.with("database.user=outbox_cdc");
-    private List<Facts.Connector> connectors = List.of();
+    private List<ConnectorFacts> connectors = List.of();
     private ServerSettings server = server("logical", 10);
     private List<CatalogTable> tables = table(false);
     private Optional<Publication> publication =
@@ -63,7 +64,8 @@ class DatabaseChecksTest {
         assertThat(errors()).containsExactly("SLOT_ACTIVE");
         assertThat(findings().toString()).contains("pid 7");
 
-        connectors = List.of(new Facts.Connector("outbox", "RUNNING", "", pipeline));
+        connectors =
+                List.of(ConnectorFacts.assumed("outbox", pipeline.settings().raw()));
         assertThat(errors()).isEmpty();
     }
 

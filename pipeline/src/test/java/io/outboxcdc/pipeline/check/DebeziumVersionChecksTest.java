@@ -1,13 +1,16 @@
 package io.outboxcdc.pipeline.check;
 
+import io.outboxcdc.pipeline.Reading;
 import io.outboxcdc.pipeline.check.finding.Finding;
+import io.outboxcdc.pipeline.connect.ReportedState;
+import io.outboxcdc.pipeline.connect.RunState;
+import io.outboxcdc.pipeline.connect.reader.ConnectorFacts;
 import io.outboxcdc.pipeline.model.Pipeline;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 
 import java.util.List;
 import java.util.Optional;
-import java.util.Set;
 import java.util.stream.Collectors;
 
 import static org.assertj.core.api.Assertions.assertThat;
@@ -25,8 +28,12 @@ class DebeziumVersionChecksTest {
     })
     void onlyDebeziumsClassHasTheDefectsOfOlderVersions(String type, String version, String setting, String codes) {
         Pipeline pipeline = Shipped.with("connector.class=" + type, setting);
-        Facts.Connector deployed =
-                new Facts.Connector("outbox", "RUNNING", version, pipeline, Optional.empty(), Set.of());
+        ConnectorFacts deployed = new ConnectorFacts(
+                "outbox",
+                version,
+                new ReportedState("outbox", RunState.RUNNING, "", List.of()),
+                pipeline.settings().raw(),
+                Reading.known(Optional.empty()));
 
         List<Finding> findings =
                 Checks.run(pipeline, new Facts("outbox", List.of(deployed), Optional.empty(), Optional.empty()));

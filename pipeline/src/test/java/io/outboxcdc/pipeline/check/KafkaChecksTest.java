@@ -1,8 +1,11 @@
 package io.outboxcdc.pipeline.check;
 
+import io.outboxcdc.pipeline.Reading;
 import io.outboxcdc.pipeline.check.finding.Finding;
+import io.outboxcdc.pipeline.connect.reader.ConnectorFacts;
 import io.outboxcdc.pipeline.kafka.KafkaCluster;
 import io.outboxcdc.pipeline.model.ConnectorSettings;
+import io.outboxcdc.sql.internal.task.ConnectorOffset;
 import org.jspecify.annotations.Nullable;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -325,7 +328,9 @@ class KafkaChecksTest {
     private List<Finding> findings(String... changes) {
         KafkaCluster kafka = new KafkaCluster(
                 3, metadata, transactions, new ConnectorSettings(broker), names, topics, exactlyOnceWorkers, denied);
-        Facts.Connector deployed = new Facts.Connector("outbox", "RUNNING", "", Shipped.with(changes), guarded);
+        ConnectorFacts deployed = ConnectorFacts.assumed(
+                        "outbox", Shipped.with(changes).settings().raw())
+                .withOffset(Reading.known(guarded.map(guard -> new ConnectorOffset(Map.of("delivery_guard", guard)))));
         return Checks.run(
                 deployed.pipeline(), new Facts("outbox", List.of(deployed), Optional.empty(), Optional.of(kafka)));
     }

@@ -1,13 +1,16 @@
 package io.outboxcdc.pipeline.check;
 
+import io.outboxcdc.pipeline.Reading;
 import io.outboxcdc.pipeline.check.finding.Finding;
+import io.outboxcdc.pipeline.connect.reader.ConnectorFacts;
 import io.outboxcdc.pipeline.model.Pipeline;
+import io.outboxcdc.sql.internal.task.ConnectorOffset;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 
 import java.util.List;
+import java.util.Map;
 import java.util.Optional;
-import java.util.Set;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
@@ -23,8 +26,10 @@ class SafeguardChecksTest {
     })
     void namesEachSafeguardThatIsOff(String safeguard, Finding.Level level) {
         Pipeline pipeline = Shipped.with();
-        Facts.Connector deployed =
-                new Facts.Connector("outbox", "RUNNING", "", pipeline, Optional.of(true), Set.of(safeguard));
+        ConnectorFacts deployed = ConnectorFacts.assumed(
+                        "outbox", pipeline.settings().raw())
+                .withOffset(Reading.known(Optional.of(
+                        new ConnectorOffset(Map.of("delivery_guard", true, "outbox_safeguards_off", safeguard)))));
 
         assertThat(Checks.run(pipeline, new Facts("outbox", List.of(deployed), Optional.empty(), Optional.empty())))
                 .filteredOn(finding -> finding.code().equals("SAFEGUARD_OFF"))

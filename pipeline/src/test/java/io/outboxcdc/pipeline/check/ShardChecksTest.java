@@ -1,6 +1,7 @@
 package io.outboxcdc.pipeline.check;
 
 import io.outboxcdc.pipeline.check.finding.Finding;
+import io.outboxcdc.pipeline.connect.reader.ConnectorFacts;
 import io.outboxcdc.pipeline.model.Pipeline;
 import io.outboxcdc.pipeline.model.Shard;
 import org.junit.jupiter.api.Test;
@@ -35,7 +36,7 @@ class ShardChecksTest {
         Pipeline former = Shipped.with();
         Facts facts = new Facts(
                 "outbox-1-of-2",
-                List.of(new Facts.Connector("outbox", "RUNNING", "", former)),
+                List.of(ConnectorFacts.assumed("outbox", former.settings().raw())),
                 Optional.empty(),
                 Optional.empty());
 

@@ -13,6 +13,7 @@ import io.outboxcdc.service.DatabaseOptions;
 import io.outboxcdc.service.Endpoint;
 import io.outboxcdc.sql.TableName;
 import io.outboxcdc.sql.internal.task.MarkerDefect;
+import io.outboxcdc.sql.internal.task.RouterDefaults;
 import org.apache.kafka.clients.CommonClientConfigs;
 import org.apache.kafka.common.config.ConfigException;
 import org.apache.kafka.common.config.ConfigValue;
@@ -44,9 +45,9 @@ public final class ConfigurationReader {
             ON_INVALID,
             "hold",
             DEAD_LETTER,
-            "outbox.dead-letter",
+            RouterDefaults.DEAD_LETTER_TOPIC,
             "max.record.bytes",
-            "1000000");
+            String.valueOf(RouterDefaults.MAX_RECORD_BYTES));
 
     private final ConfigurationFile file;
     private final Map<String, Object> values = new HashMap<>();

@@ -48,8 +48,8 @@ final class ShardProgress {
     }
 
     /**
-     * Creates the batch's note. It stores the dead letters first, because the note does not identify them to the
-     * shard's next owner.
+     * Creates the batch's note. It first <em>announces</em> the dead letters: it stores them with the note, which alone would not
+     * identify them to the shard's next owner.
      */
     BatchNote prepare(Batch.Part part, boolean holding) throws SQLException {
         BatchNote note = BatchNote.of(lastMarked + 1, part.rows());
@@ -79,6 +79,7 @@ final class ShardProgress {
         }
     }
 
+    /** Marks the rows of a batch that Kafka has committed. Fails if they are not all there, unless a redrive explains that. */
     void mark(BatchNote note) throws SQLException {
         int marked = holds.mark(rows, note);
         if (marked != note.seqs().size() && !isMarkedDespiteRedrive(note)) {
@@ -93,16 +94,24 @@ final class ShardProgress {
      * Marks Kafka's last batch as published if the previous session did not, and returns the number of marked events.
      */
     int recover(BatchNote note) throws SQLException {
-        if (note.number() == lastMarked) {
+        boolean alreadyMarked = note.number() == lastMarked;
+        if (alreadyMarked) {
             return 0;
         }
-        if (note.number() == lastMarked + 1) {
+        boolean isNextBatch = note.number() == lastMarked + 1;
+        if (isNextBatch) {
             List<String> unmarked = rows.unmarked(note);
             if (isOfThisDatabase(note, unmarked)) {
                 mark(note);
                 return unmarked.size();
             }
         }
+        ignoreUnrelated(note);
+        return 0;
+    }
+
+    /** Kafka's batch does not continue this database's batches, so the unmarked rows are published again. */
+    private void ignoreUnrelated(BatchNote note) throws SQLException {
         if (!isAt(lastMarked)) {
             // Continuing would reuse a batch number, and the next batch would appear to be marked already.
             throw new SQLException("The previous session has just marked its last batch");
@@ -114,7 +123,6 @@ final class ShardProgress {
                 lease.shard(),
                 note.number(),
                 lastMarked);
-        return 0;
     }
 
     /**

@@ -7,6 +7,7 @@ import io.outboxcdc.it.sql.fixture.TestDatabase;
 import io.outboxcdc.pipeline.check.Checks;
 import io.outboxcdc.pipeline.check.Facts;
 import io.outboxcdc.pipeline.check.finding.Finding;
+import io.outboxcdc.pipeline.connect.reader.ConnectorFacts;
 import io.outboxcdc.pipeline.model.Pipeline;
 import io.outboxcdc.pipeline.postgres.catalog.Catalog;
 import io.outboxcdc.pipeline.postgres.catalog.CatalogReader;
@@ -175,7 +176,8 @@ class DatabaseFindingsIT extends EachPostgresVersion {
                 assertThat(finding.problem())
                         .matches("slot outbox is in use by pid \\d+, role outbox_cdc, application .*");
             });
-            Facts.Connector running = new Facts.Connector("outbox", "RUNNING", "", shipped(SHIPPED));
+            ConnectorFacts running =
+                    ConnectorFacts.assumed("outbox", shipped(SHIPPED).settings().raw());
             Facts deployed = new Facts("outbox", List.of(running), Optional.empty(), Optional.empty());
             try (Connection connection = database.connect()) {
                 assertThat(check(connection, SHIPPED, deployed)).isEmpty();

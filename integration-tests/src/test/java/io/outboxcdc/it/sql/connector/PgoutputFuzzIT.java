@@ -7,8 +7,11 @@ import io.outboxcdc.operations.slot.LossEstimator;
 import io.outboxcdc.operations.slot.SlotContext;
 import io.outboxcdc.operations.slot.SlotDatabase;
 import io.outboxcdc.operations.slot.SlotOperation;
-import io.outboxcdc.pipeline.connect.offset.StoredOffset;
-import io.outboxcdc.pipeline.connect.offset.WorkerSettings;
+import io.outboxcdc.pipeline.Reading;
+import io.outboxcdc.pipeline.connect.ReportedState;
+import io.outboxcdc.pipeline.connect.RunState;
+import io.outboxcdc.pipeline.connect.reader.ConnectorFacts;
+import io.outboxcdc.sql.internal.task.ConnectorOffset;
 import io.outboxcdc.sql.internal.task.Lsn;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -17,6 +20,7 @@ import org.junit.jupiter.params.provider.ValueSource;
 import java.sql.Connection;
 import java.sql.SQLException;
 import java.time.Instant;
+import java.time.temporal.ChronoUnit;
 import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.HexFormat;
@@ -24,7 +28,6 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.Random;
-import java.util.Set;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
@@ -98,25 +101,30 @@ class PgoutputFuzzIT extends EachPostgresVersion {
 
     private long count(String prefix, Lsn offset, Instant storedAt, Lsn end) throws SQLException {
         Optional<Lsn> position = Optional.of(offset);
-        SlotContext.Connector reader = new SlotContext.Connector(
+        ConnectorFacts reader = new ConnectorFacts(
                 "outbox",
-                "STOPPED",
-                0,
-                "outbox",
-                Optional.empty(),
-                Optional.of("outbox"),
-                Optional.of(prefix),
-                Optional.of(new StoredOffset(
-                        position,
-                        position,
-                        position,
-                        Optional.of(storedAt),
-                        Optional.empty(),
-                        Optional.empty(),
-                        Optional.empty(),
-                        Optional.empty(),
-                        WorkerSettings.UNKNOWN,
-                        Set.of())));
+                "",
+                new ReportedState("outbox", RunState.STOPPED, "", List.of()),
+                Map.of(
+                        "slot.name",
+                        "outbox",
+                        "publication.name",
+                        "outbox",
+                        "transforms",
+                        "outbox",
+                        "transforms.outbox.type",
+                        "io.outboxcdc.router.OutboxRouter",
+                        "transforms.outbox.message.prefix",
+                        prefix),
+                Reading.known(Optional.of(new ConnectorOffset(Map.of(
+                        "lsn_commit",
+                        position.orElseThrow().position(),
+                        "lsn_proc",
+                        position.orElseThrow().position(),
+                        "lsn",
+                        position.orElseThrow().position(),
+                        "ts_usec",
+                        ChronoUnit.MICROS.between(Instant.EPOCH, storedAt))))));
         try (Connection connection = database.connect()) {
             SlotContext found = new SlotDatabase(connection, "outbox").read(Optional.of(reader));
             Loss loss = new LossEstimator(connection, "outbox").of(found, new SlotOperation.Advance(end));

@@ -9,9 +9,12 @@ import io.outboxcdc.operations.slot.SlotContext;
 import io.outboxcdc.operations.slot.SlotDatabase;
 import io.outboxcdc.operations.slot.SlotOperation;
 import io.outboxcdc.operations.slot.SlotPreconditions;
-import io.outboxcdc.pipeline.connect.offset.StoredOffset;
-import io.outboxcdc.pipeline.connect.offset.WorkerSettings;
+import io.outboxcdc.pipeline.Reading;
+import io.outboxcdc.pipeline.connect.ReportedState;
+import io.outboxcdc.pipeline.connect.RunState;
+import io.outboxcdc.pipeline.connect.reader.ConnectorFacts;
 import io.outboxcdc.pipeline.postgres.Sql;
+import io.outboxcdc.sql.internal.task.ConnectorOffset;
 import io.outboxcdc.sql.internal.task.Lsn;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Tag;
@@ -20,9 +23,10 @@ import org.junit.jupiter.api.Test;
 import java.sql.Connection;
 import java.sql.SQLException;
 import java.time.Instant;
+import java.time.temporal.ChronoUnit;
 import java.util.List;
+import java.util.Map;
 import java.util.Optional;
-import java.util.Set;
 
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
@@ -237,31 +241,34 @@ class OperatorSlotIT extends EachPostgresVersion {
         }
     }
 
-    private static Optional<SlotContext.Connector> stopped(Optional<Lsn> delivered) {
-        return delivered.map(offset -> stoppedAt(Optional.of(new StoredOffset(
-                        delivered,
-                        delivered,
-                        delivered,
-                        Optional.empty(),
-                        Optional.empty(),
-                        Optional.empty(),
-                        Optional.empty(),
-                        Optional.empty(),
-                        WorkerSettings.UNKNOWN,
-                        Set.of()))
+    private static Optional<ConnectorFacts> stopped(Optional<Lsn> delivered) {
+        return delivered.map(offset -> stoppedAt(Optional.of(new ConnectorOffset(Map.of(
+                        "lsn_commit",
+                        delivered.orElseThrow().position(),
+                        "lsn_proc",
+                        delivered.orElseThrow().position(),
+                        "lsn",
+                        delivered.orElseThrow().position())))
                 .filter(stored -> offset.position() > 0)));
     }
 
-    private static SlotContext.Connector stoppedAt(Optional<StoredOffset> stored) {
-        return new SlotContext.Connector(
+    private static ConnectorFacts stoppedAt(Optional<ConnectorOffset> stored) {
+        return new ConnectorFacts(
                 "outbox",
-                "STOPPED",
-                0,
-                "outbox",
-                Optional.empty(),
-                Optional.of("outbox"),
-                Optional.of("outbox"),
-                stored);
+                "",
+                new ReportedState("outbox", RunState.STOPPED, "", List.of()),
+                Map.of(
+                        "slot.name",
+                        "outbox",
+                        "publication.name",
+                        "outbox",
+                        "transforms",
+                        "outbox",
+                        "transforms.outbox.type",
+                        "io.outboxcdc.router.OutboxRouter",
+                        "transforms.outbox.message.prefix",
+                        "outbox"),
+                Reading.known(stored));
     }
 
     private Loss loss(SlotOperation deed, Optional<Lsn> delivered) throws SQLException {
@@ -271,21 +278,19 @@ class OperatorSlotIT extends EachPostgresVersion {
     private Loss lossOfStored(SlotOperation deed, Lsn offset, Instant time) throws SQLException {
         Optional<Lsn> position = Optional.of(offset);
         return lossBy(
-                Optional.of(stoppedAt(Optional.of(new StoredOffset(
-                        position,
-                        position,
-                        position,
-                        Optional.of(time),
-                        Optional.empty(),
-                        Optional.empty(),
-                        Optional.empty(),
-                        Optional.empty(),
-                        WorkerSettings.UNKNOWN,
-                        Set.of())))),
+                Optional.of(stoppedAt(Optional.of(new ConnectorOffset(Map.of(
+                        "lsn_commit",
+                        position.orElseThrow().position(),
+                        "lsn_proc",
+                        position.orElseThrow().position(),
+                        "lsn",
+                        position.orElseThrow().position(),
+                        "ts_usec",
+                        ChronoUnit.MICROS.between(Instant.EPOCH, time)))))),
                 deed);
     }
 
-    private Loss lossBy(Optional<SlotContext.Connector> reader, SlotOperation deed) throws SQLException {
+    private Loss lossBy(Optional<ConnectorFacts> reader, SlotOperation deed) throws SQLException {
         try (Connection connection = database.connect("outbox_cdc")) {
             SlotContext found = new SlotDatabase(connection, "outbox").read(reader);
             return new LossEstimator(connection, "outbox").of(found, deed);

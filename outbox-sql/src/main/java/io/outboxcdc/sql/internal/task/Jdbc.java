@@ -9,6 +9,7 @@ import java.sql.SQLException;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
+import java.util.regex.Pattern;
 
 /** Runs prepared statements for the plugin, the relay and the tools. The caller owns the connection and its transaction. */
 public final class Jdbc {
@@ -18,6 +19,9 @@ public final class Jdbc {
     public interface RowMapper<T> {
         T map(ResultSet row) throws SQLException;
     }
+
+    /** The SQLSTATEs that are not a refusal: connection errors, deadlock, insufficient resources, shutdown and lock timeout. */
+    private static final Pattern TRANSIENT = Pattern.compile("(08|40|53|57)...|55P03");
 
     private Jdbc() {}
 
@@ -41,6 +45,19 @@ public final class Jdbc {
     public static <T> Optional<T> first(
             Connection connection, String sql, RowMapper<T> mapper, @Nullable Object... values) throws SQLException {
         return list(connection, sql, mapper, values).stream().findFirst();
+    }
+
+    /** The first row, or nothing if the server refuses. Managed services refuse functions, each with its own SQLSTATE. */
+    public static <T> Optional<T> ifAllowed(
+            Connection connection, String sql, RowMapper<T> mapper, @Nullable Object... values) throws SQLException {
+        try {
+            return first(connection, sql, mapper, values);
+        } catch (SQLException e) {
+            if (e.getSQLState() == null || TRANSIENT.matcher(e.getSQLState()).matches()) {
+                throw e;
+            }
+            return Optional.empty();
+        }
     }
 
     /** Runs a statement and returns the number of rows that it changed. */

@@ -79,7 +79,7 @@ public record PassedTransactions(Bound from, Bound until, long xmax, long routin
         long last = OffsetKey.TRANSACTION.number(offset);
         if (last == 0
                 || until.equals(Bound.ORIGIN)
-                || new OffsetFacts(offset).lastMessage().isEmpty()
+                || new ConnectorOffset(offset).processed().isEmpty()
                 || OffsetKey.COMMIT_TIME.number(offset) - until.micros() < LAST_SECONDS_MICROS) {
             return sampled;
         }

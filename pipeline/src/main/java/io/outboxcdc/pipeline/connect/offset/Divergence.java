@@ -1,10 +1,13 @@
 package io.outboxcdc.pipeline.connect.offset;
 
 import io.outboxcdc.pipeline.check.finding.Finding;
+import io.outboxcdc.sql.internal.task.ConnectorOffset;
 import io.outboxcdc.sql.internal.task.Lsn;
+import io.outboxcdc.sql.internal.task.OffsetKey;
 
 import java.time.Instant;
 import java.time.temporal.ChronoUnit;
+import java.util.Optional;
 
 /**
  * WAL that the connector had read, and that the database lost in a failover or restore.
@@ -12,6 +15,13 @@ import java.time.temporal.ChronoUnit;
  * @param at when the task noticed, before it published anything from the new history
  */
 public record Divergence(Lsn from, Lsn to, Instant at) {
+
+    /** The task keeps it in its offset for seven days. */
+    public static Optional<Divergence> of(ConnectorOffset offset) {
+        Instant at = Instant.ofEpochMilli(OffsetKey.ABANDONED_AT.number(offset.values()));
+        return offset.lsn(OffsetKey.ABANDONED_FROM)
+                .flatMap(from -> offset.lsn(OffsetKey.ABANDONED_TO).map(to -> new Divergence(from, to, at)));
+    }
 
     public Finding finding(String connector) {
         return Finding.warning(

@@ -1,5 +1,6 @@
 package io.outboxcdc.pipeline.connect.offset;
 
+import io.outboxcdc.sql.internal.task.ConnectorOffset;
 import io.outboxcdc.sql.internal.task.Lsn;
 
 import java.util.Optional;
@@ -19,8 +20,8 @@ public record Gap(Lsn slot, Lsn offset, boolean madeAnew) {
      * The gap if the slot's position is past the stored offset. This compares only those two; {@link OffsetCheck} applies all
      * rules.
      */
-    public static Optional<Gap> between(Optional<Lsn> confirmed, Optional<StoredOffset> stored) {
-        Optional<Lsn> offset = stored.flatMap(StoredOffset::farthest);
+    public static Optional<Gap> between(Optional<Lsn> confirmed, Optional<ConnectorOffset> stored) {
+        Optional<Lsn> offset = stored.flatMap(ConnectorOffset::farthest);
         return offset.isPresent() && confirmed.isPresent() && confirmed.get().isAfter(offset.get())
                 ? Optional.of(new Gap(confirmed.get(), offset.get()))
                 : Optional.empty();

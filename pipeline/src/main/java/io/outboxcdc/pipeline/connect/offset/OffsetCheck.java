@@ -3,6 +3,7 @@ package io.outboxcdc.pipeline.connect.offset;
 import io.outboxcdc.pipeline.model.Pipeline;
 import io.outboxcdc.pipeline.postgres.catalog.ReplicationSlot;
 import io.outboxcdc.pipeline.postgres.slot.SlotRegistration;
+import io.outboxcdc.sql.internal.task.ConnectorOffset;
 import io.outboxcdc.sql.internal.task.GapRule;
 import io.outboxcdc.sql.internal.task.Lsn;
 import io.outboxcdc.sql.internal.task.SlotRow;
@@ -19,7 +20,7 @@ public record OffsetCheck(
         Pipeline pipeline,
         Optional<ReplicationSlot> slot,
         Optional<SlotRegistration> registration,
-        Optional<StoredOffset> offset,
+        Optional<ConnectorOffset> offset,
         History server) {
 
     /** A server's WAL history. An unknown identifier is empty text, and an unknown timeline 0. */
@@ -43,9 +44,7 @@ public record OffsetCheck(
     public Result result() {
         String system = server.systemIdentifier();
         if (!system.isEmpty()
-                && !offset.flatMap(StoredOffset::systemIdentifier)
-                        .orElse(system)
-                        .equals(system)) {
+                && !offset.flatMap(ConnectorOffset::systemId).orElse(system).equals(system)) {
             return Result.OTHER_SYSTEM;
         }
         if (ahead().isPresent()) {
@@ -72,20 +71,22 @@ public record OffsetCheck(
 
     /** The offset's position, if it is past the end of the WAL. */
     public Optional<Lsn> ahead() {
-        return offset.flatMap(StoredOffset::farthest).filter(position -> position.isAfter(server.end()) && !isForked());
+        return offset.flatMap(ConnectorOffset::farthest)
+                .filter(position -> position.isAfter(server.end()) && !isForked());
     }
 
     public boolean isForked() {
-        return offset.filter(stored -> stored.isCheckedBy(pipeline) && stored.precedes(server.timeline()))
+        return offset.filter(stored -> pipeline.checksHistoryOf(stored) && stored.precedes(server.timeline()))
                 .isPresent();
     }
 
     private Optional<GapRule> rule() {
         // The offset says whether the settings allowed it when the offset was stored.
         boolean mayLead = GapRule.letsSlotLead(option -> pipeline.settings().keyword(option, ""))
-                || offset.filter(StoredOffset::slotMayLead).isPresent();
+                || offset.filter(ConnectorOffset::slotMayLead).isPresent();
         Optional<SlotRow> row = registration.map(SlotRegistration::row);
-        long stored = offset.flatMap(StoredOffset::farthest).map(Lsn::position).orElse(0L);
+        long stored =
+                offset.flatMap(ConnectorOffset::farthest).map(Lsn::position).orElse(0L);
         return slot.flatMap(ReplicationSlot::confirmed)
                 .map(confirmed -> new GapRule(
                         connector, confirmed.position(), stored, row, GapRule.Kafka.recordedIn(row), mayLead));

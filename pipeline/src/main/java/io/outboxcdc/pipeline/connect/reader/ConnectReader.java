@@ -5,8 +5,8 @@ import io.outboxcdc.pipeline.Reading;
 import io.outboxcdc.pipeline.connect.ConnectClient;
 import io.outboxcdc.pipeline.connect.ConnectRestException;
 import io.outboxcdc.pipeline.connect.ReportedState;
-import io.outboxcdc.pipeline.connect.offset.StoredOffset;
 import io.outboxcdc.pipeline.model.Pipeline;
+import io.outboxcdc.sql.internal.task.ConnectorOffset;
 import io.outboxcdc.sql.internal.task.Lsn;
 
 import java.time.Duration;
@@ -25,7 +25,7 @@ public final class ConnectReader {
     /** How long an offset request may continue in the background after the ordinary timeout. */
     private static final Duration FOR_OFFSETS = Duration.ofSeconds(30);
 
-    private static final Reading<Optional<StoredOffset>> NOT_WATCHED = Reading.unknown("not watched");
+    private static final Reading<Optional<ConnectorOffset>> NOT_WATCHED = Reading.unknown("not watched");
     private static final String PREFIX = "topic.prefix";
     /** Begins a reference to a config provider. */
     private static final String REFERENCE = "${";
@@ -61,7 +61,7 @@ public final class ConnectReader {
                     .filter(all::has)
                     .map(name -> facts(name, all.path(name), NOT_WATCHED))
                     .toList();
-            Map<String, Reading<Optional<StoredOffset>>> offsets = requests.read(watched, slots);
+            Map<String, Reading<Optional<ConnectorOffset>>> offsets = requests.read(watched, slots);
             Map<String, ConnectorFacts> found = new HashMap<>();
             all.properties()
                     .forEach(connector -> found.put(
@@ -77,7 +77,7 @@ public final class ConnectReader {
     }
 
     /** Requests the offset of any connector, watched or not. */
-    public Reading<Optional<StoredOffset>> offsetOf(ConnectorFacts connector) {
+    public Reading<Optional<ConnectorOffset>> offsetOf(ConnectorFacts connector) {
         return requestOffset(client, connector);
     }
 
@@ -103,7 +103,7 @@ public final class ConnectReader {
         }
     }
 
-    private ConnectorFacts facts(String name, JsonNode json, Reading<Optional<StoredOffset>> offset) {
+    private ConnectorFacts facts(String name, JsonNode json, Reading<Optional<ConnectorOffset>> offset) {
         JsonNode status = json.path("status");
         return new ConnectorFacts(
                 name,
@@ -120,7 +120,7 @@ public final class ConnectReader {
         return config;
     }
 
-    private Reading<Optional<StoredOffset>> requestOffset(ConnectClient connect, ConnectorFacts connector) {
+    private Reading<Optional<ConnectorOffset>> requestOffset(ConnectClient connect, ConnectorFacts connector) {
         String name = connector.name();
         String prefix = connector.pipeline().settings().raw().getOrDefault(PREFIX, "");
         try {
@@ -150,12 +150,12 @@ public final class ConnectReader {
     }
 
     /** The offset under the connector's own {@code topic.prefix}: Connect keeps those of former prefixes too. */
-    static Optional<StoredOffset> stored(JsonNode response, String prefix) {
-        return new ConnectorOffsets(response.path("offsets")).of(prefix).map(ConnectorOffsets::parse);
+    static Optional<ConnectorOffset> stored(JsonNode response, String prefix) {
+        return new ConnectorOffsets(response.path("offsets")).of(prefix).map(ConnectorOffset::new);
     }
 
     /** Parses one source offset. */
-    public static StoredOffset offset(JsonNode json) {
-        return ConnectorOffsets.parse(ConnectorOffsets.values(json));
+    public static ConnectorOffset offset(JsonNode json) {
+        return new ConnectorOffset(ConnectorOffsets.values(json));
     }
 }

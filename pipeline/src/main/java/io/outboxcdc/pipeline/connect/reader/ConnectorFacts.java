@@ -1,22 +1,22 @@
 package io.outboxcdc.pipeline.connect.reader;
 
 import io.outboxcdc.pipeline.Reading;
-import io.outboxcdc.pipeline.check.Facts;
 import io.outboxcdc.pipeline.connect.ConnectClient;
 import io.outboxcdc.pipeline.connect.ReportedState;
+import io.outboxcdc.pipeline.connect.RunState;
 import io.outboxcdc.pipeline.connect.TaskFailure;
 import io.outboxcdc.pipeline.connect.offset.Divergence;
-import io.outboxcdc.pipeline.connect.offset.StoredOffset;
 import io.outboxcdc.pipeline.model.ExpectedSlot;
 import io.outboxcdc.pipeline.model.Pipeline;
 import io.outboxcdc.pipeline.model.Shard;
+import io.outboxcdc.pipeline.operation.OperationException;
+import io.outboxcdc.sql.internal.task.ConnectorOffset;
 import io.outboxcdc.sql.internal.task.Safeguard;
 
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.TreeMap;
-import java.util.stream.Collectors;
 
 /**
  * A connector as Connect reports it.
@@ -29,7 +29,13 @@ public record ConnectorFacts(
         String version,
         ReportedState reported,
         Map<String, String> config,
-        Reading<Optional<StoredOffset>> offset) {
+        Reading<Optional<ConnectorOffset>> offset) {
+
+    /** A connector that is taken to run, without asking Connect. */
+    public static ConnectorFacts assumed(String name, Map<String, String> config) {
+        ReportedState running = new ReportedState(name, RunState.RUNNING, "", List.of());
+        return new ConnectorFacts(name, "", running, config, Reading.unknown("not requested"));
+    }
 
     /** The connectors that a name stands for: that connector, then its shards. */
     public static List<ConnectorFacts> withShards(Map<String, ConnectorFacts> all, String name) {
@@ -45,7 +51,7 @@ public record ConnectorFacts(
     }
 
     /** Empty if there is none, or it could not be read. */
-    public Optional<StoredOffset> storedOffset() {
+    public Optional<ConnectorOffset> storedOffset() {
         return offset.value().flatMap(stored -> stored);
     }
 
@@ -65,17 +71,15 @@ public record ConnectorFacts(
                 : pipeline().assuming(slot.slot(), slot.publication());
     }
 
-    public Facts.Connector forChecks() {
-        return new Facts.Connector(
-                name,
-                reported.connector().name(),
-                version,
-                pipeline(),
-                storedOffset().flatMap(StoredOffset::deliveryGuard),
-                storedOffset().stream()
-                        .flatMap(stored -> stored.safeguardsOff().stream())
-                        .map(Safeguard::name)
-                        .collect(Collectors.toSet()));
+    /** Fails if the offset could not be read. A change of the slot must not take that for no offset. */
+    public Optional<ConnectorOffset> knownOffset() {
+        return offset.value()
+                .orElseThrow(() -> new OperationException("Cannot read the offset of connector " + name + ": "
+                        + offset.reason().orElse("") + "."));
+    }
+
+    public ConnectorFacts withOffset(Reading<Optional<ConnectorOffset>> other) {
+        return new ConnectorFacts(name, version, reported, config, other);
     }
 
     /** The advice for a connector whose task runs without it, and reads the slot. */
@@ -109,7 +113,7 @@ public record ConnectorFacts(
     }
 
     public Optional<Divergence> divergence() {
-        return storedOffset().flatMap(StoredOffset::divergence);
+        return storedOffset().flatMap(Divergence::of);
     }
 
     public Optional<TaskFailure> firstFailure() {

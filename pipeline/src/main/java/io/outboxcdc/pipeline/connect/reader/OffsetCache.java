@@ -3,9 +3,11 @@ package io.outboxcdc.pipeline.connect.reader;
 import io.outboxcdc.pipeline.Reading;
 import io.outboxcdc.pipeline.connect.RunState;
 import io.outboxcdc.pipeline.connect.offset.Cadence;
+import io.outboxcdc.pipeline.connect.offset.Divergence;
 import io.outboxcdc.pipeline.connect.offset.Gap;
-import io.outboxcdc.pipeline.connect.offset.StoredOffset;
+import io.outboxcdc.pipeline.connect.offset.RecoveryProgress;
 import io.outboxcdc.pipeline.connect.offset.WorkerSettings;
+import io.outboxcdc.sql.internal.task.ConnectorOffset;
 import io.outboxcdc.sql.internal.task.Lsn;
 import org.apache.kafka.common.config.ConfigTransformer;
 import org.jspecify.annotations.Nullable;
@@ -60,17 +62,16 @@ final class OffsetCache {
         }
     }
 
-    private record Response(Context context, Optional<StoredOffset> offset, long nanos, long tookNanos) {
+    private record Response(Context context, Optional<ConnectorOffset> offset, long nanos, long tookNanos) {
 
         boolean coversSlot() {
-            return offset.flatMap(StoredOffset::farthest).isPresent()
+            return offset.flatMap(ConnectorOffset::farthest).isPresent()
                     && Gap.between(context.slot.confirmed(), offset).isEmpty();
         }
 
         Cadence cadence() {
             return Cadence.of(
-                    context.connector.pipeline(),
-                    offset.map(StoredOffset::worker).orElse(WorkerSettings.UNKNOWN));
+                    context.connector.pipeline(), offset.map(WorkerSettings::of).orElse(WorkerSettings.UNKNOWN));
         }
     }
 
@@ -82,7 +83,7 @@ final class OffsetCache {
     /** The time of the first in a series of responses that settled nothing. */
     private long unsettledSinceNanos;
 
-    void put(long nanos, Context context, Optional<StoredOffset> offset, long tookNanos) {
+    void put(long nanos, Context context, Optional<ConnectorOffset> offset, long tookNanos) {
         Response response = new Response(context, offset, nanos, tookNanos);
         if (last == null || slotFollowsOffset || !context.hasSameReader(last.context)) {
             unsettledSinceNanos = nanos;
@@ -93,14 +94,14 @@ final class OffsetCache {
                 && context.hasSameReader(last.context)
                 && response.coversSlot()
                 && !context.hasSamePosition(last.context)
-                && !offset.equals(last.offset);
+                && !offset.map(ConnectorOffset::progress).equals(last.offset.map(ConnectorOffset::progress));
         // A single slow response may be due to a Kafka outage.
         costNanos = last == null ? 0 : Math.min(tookNanos, last.tookNanos);
         last = response;
     }
 
     /** The offset, or a lower bound that is as good for finding gaps; empty if it has to be requested. */
-    Optional<Reading<Optional<StoredOffset>>> get(long nanos, Context now) {
+    Optional<Reading<Optional<ConnectorOffset>>> get(long nanos, Context now) {
         movement.take(nanos, now.slot);
         if (last == null
                 || !now.hasSameReader(last.context)
@@ -112,17 +113,16 @@ final class OffsetCache {
         boolean overtaken =
                 last.coversSlot() && Gap.between(confirmed, last.offset).isPresent();
         return Optional.of(
-                Reading.known(overtaken ? last.offset.map(stored -> stored.movedTo(confirmed)) : last.offset));
+                Reading.known(overtaken ? last.offset.flatMap(stored -> confirmed.map(stored::movedTo)) : last.offset));
     }
 
     private long lifetime(long nanos, Context now, Response response) {
         boolean healthy = now.isStreaming()
                 && !movement.isOverdue(nanos, response.cadence())
-                && response.offset.flatMap(StoredOffset::recovery).isEmpty();
+                && response.offset.flatMap(RecoveryProgress::of).isEmpty();
         if (healthy && (slotFollowsOffset || now.hasSamePosition(response.context))) {
             // No interval is safe for an expiring secret, whose lifetime only the worker knows.
-            long expiring =
-                    response.offset.flatMap(StoredOffset::divergence).isPresent() ? DIVERGED_NANOS : Long.MAX_VALUE;
+            long expiring = response.offset.flatMap(Divergence::of).isPresent() ? DIVERGED_NANOS : Long.MAX_VALUE;
             return now.hasExpiringSecret() ? expiring : STREAMING_NANOS;
         }
         // A stopped connector's offset can be altered without any other sign, so only slow requests are spaced out.

@@ -1,8 +1,8 @@
 package io.outboxcdc.pipeline.connect.reader;
 
 import io.outboxcdc.pipeline.Reading;
-import io.outboxcdc.pipeline.connect.offset.StoredOffset;
 import io.outboxcdc.service.Daemons;
+import io.outboxcdc.sql.internal.task.ConnectorOffset;
 import org.jspecify.annotations.Nullable;
 
 import java.net.URI;
@@ -28,32 +28,32 @@ final class OffsetRequests {
     /** No further request is started after this time, because the databases are not sampled meanwhile. */
     private static final Duration PER_SAMPLE = Duration.ofSeconds(2);
 
-    private record Response(Reading<Optional<StoredOffset>> offset, long tookNanos) {}
+    private record Response(Reading<Optional<ConnectorOffset>> offset, long tookNanos) {}
 
     private record Request(OffsetCache.Context context, CompletableFuture<Response> response) {}
 
-    private final Function<ConnectorFacts, Reading<Optional<StoredOffset>>> connect;
+    private final Function<ConnectorFacts, Reading<Optional<ConnectorOffset>>> connect;
     private final Duration timeout;
-    private final Reading<Optional<StoredOffset>> timedOut;
+    private final Reading<Optional<ConnectorOffset>> timedOut;
     private final Map<String, OffsetCache> caches = new HashMap<>();
     private final Map<String, Long> turns = new HashMap<>();
     private long turn;
     private @Nullable Request running;
 
-    OffsetRequests(URI url, Duration timeout, Function<ConnectorFacts, Reading<Optional<StoredOffset>>> connect) {
+    OffsetRequests(URI url, Duration timeout, Function<ConnectorFacts, Reading<Optional<ConnectorOffset>>> connect) {
         this.connect = connect;
         this.timeout = timeout;
         this.timedOut = Reading.unknown("Kafka Connect at " + url + " does not answer offset requests in time");
     }
 
     /** The stored offsets by connector name. The cache is used only for connectors that have an entry in {@code slots}. */
-    Map<String, Reading<Optional<StoredOffset>>> read(
+    Map<String, Reading<Optional<ConnectorOffset>>> read(
             List<ConnectorFacts> connectors, Map<String, SlotPosition> slots) {
         long begin = System.nanoTime();
         collect(Duration.ZERO);
         List<ConnectorFacts> inTurn = new ArrayList<>(connectors);
         inTurn.sort(Comparator.comparing(connector -> turns.getOrDefault(connector.name(), 0L)));
-        Map<String, Reading<Optional<StoredOffset>>> offsets = new HashMap<>();
+        Map<String, Reading<Optional<ConnectorOffset>>> offsets = new HashMap<>();
         for (ConnectorFacts connector : inTurn) {
             var context =
                     new OffsetCache.Context(connector, slots.getOrDefault(connector.name(), SlotPosition.UNKNOWN));
@@ -67,7 +67,7 @@ final class OffsetRequests {
         return offsets;
     }
 
-    private Reading<Optional<StoredOffset>> request(long begin, OffsetCache.Context context) {
+    private Reading<Optional<ConnectorOffset>> request(long begin, OffsetCache.Context context) {
         long start = System.nanoTime();
         if (running != null || start - begin > PER_SAMPLE.toNanos()) {
             return timedOut;
@@ -83,7 +83,7 @@ final class OffsetRequests {
         return collect(timeout);
     }
 
-    private Reading<Optional<StoredOffset>> collect(Duration wait) {
+    private Reading<Optional<ConnectorOffset>> collect(Duration wait) {
         Request request = running;
         if (request == null) {
             return timedOut;

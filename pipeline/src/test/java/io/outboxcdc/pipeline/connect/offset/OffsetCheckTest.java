@@ -3,7 +3,9 @@ package io.outboxcdc.pipeline.connect.offset;
 import io.outboxcdc.pipeline.model.Pipeline;
 import io.outboxcdc.pipeline.postgres.catalog.ReplicationSlot;
 import io.outboxcdc.pipeline.postgres.slot.SlotRegistration;
+import io.outboxcdc.sql.internal.task.ConnectorOffset;
 import io.outboxcdc.sql.internal.task.Lsn;
+import io.outboxcdc.sql.internal.task.OffsetKey;
 import io.outboxcdc.sql.internal.task.Receipt;
 import io.outboxcdc.sql.internal.task.SlotRow;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -12,7 +14,6 @@ import org.junit.jupiter.params.provider.CsvSource;
 import java.time.Instant;
 import java.util.Map;
 import java.util.Optional;
-import java.util.Set;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
@@ -68,17 +69,17 @@ class OffsetCheckTest {
                                 Optional.ofNullable(delivered)
                                         .map(at -> new Receipt("outbox", "A", at, false, "", "{}"))),
                         false)),
-                stored.map(at -> new StoredOffset(
-                        stored,
-                        stored,
-                        stored,
-                        Optional.empty(),
-                        Optional.ofNullable(timeline),
-                        Optional.empty(),
-                        Optional.empty(),
-                        Optional.ofNullable(system),
-                        WorkerSettings.UNKNOWN,
-                        Set.of())),
+                stored.map(at -> new ConnectorOffset(Map.of(
+                        "lsn_commit",
+                        stored.orElseThrow().position(),
+                        "lsn_proc",
+                        stored.orElseThrow().position(),
+                        "lsn",
+                        stored.orElseThrow().position(),
+                        OffsetKey.TIMELINE.key,
+                        timeline == null ? 0 : timeline,
+                        OffsetKey.SYSTEM_ID.key,
+                        system == null ? "" : system))),
                 new OffsetCheck.History("A", 2, new Lsn(100)));
 
         assertThat(check.result()).isEqualTo(expected);

@@ -5,7 +5,7 @@ import com.sun.net.httpserver.HttpServer;
 import io.outboxcdc.pipeline.Reading;
 import io.outboxcdc.pipeline.connect.ConnectClient;
 import io.outboxcdc.pipeline.connect.ConnectRestException;
-import io.outboxcdc.pipeline.connect.offset.StoredOffset;
+import io.outboxcdc.sql.internal.task.ConnectorOffset;
 import io.outboxcdc.sql.internal.task.Lsn;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
@@ -102,7 +102,7 @@ class ConnectReaderAnswersTest {
                 requireNonNull(read(Set.of("outbox")).value().orElseThrow().get("outbox"));
 
         assertThat(facts.config()).containsEntry("topic.prefix", "shop");
-        assertThat(facts.offset().value().orElseThrow().flatMap(StoredOffset::processed))
+        assertThat(facts.offset().value().orElseThrow().flatMap(ConnectorOffset::processed))
                 .contains(new Lsn(500));
     }
 

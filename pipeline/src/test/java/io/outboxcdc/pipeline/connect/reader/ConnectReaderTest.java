@@ -2,7 +2,7 @@ package io.outboxcdc.pipeline.connect.reader;
 
 import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.ObjectMapper;
-import io.outboxcdc.pipeline.connect.offset.StoredOffset;
+import io.outboxcdc.sql.internal.task.ConnectorOffset;
 import io.outboxcdc.sql.internal.task.Lsn;
 import org.junit.jupiter.api.Test;
 
@@ -22,7 +22,7 @@ class ConnectReaderTest {
     void theOffsetOfAFormerPrefixIsNotTakenForTheConnectors() throws IOException {
         JsonNode answer = new ObjectMapper().readTree(TWO);
 
-        assertThat(ConnectReader.stored(answer, "outbox").flatMap(StoredOffset::processed))
+        assertThat(ConnectReader.stored(answer, "outbox").flatMap(ConnectorOffset::processed))
                 .contains(new Lsn(500));
         assertThat(ConnectReader.stored(answer, "new")).isEqualTo(Optional.empty());
     }

@@ -4,9 +4,8 @@ import io.outboxcdc.pipeline.Reading;
 import io.outboxcdc.pipeline.connect.ReportedState;
 import io.outboxcdc.pipeline.connect.RunState;
 import io.outboxcdc.pipeline.connect.offset.Gap;
-import io.outboxcdc.pipeline.connect.offset.StoredOffset;
-import io.outboxcdc.pipeline.connect.offset.WorkerSettings;
 import io.outboxcdc.pipeline.connect.reader.SlotPosition.Outlook;
+import io.outboxcdc.sql.internal.task.ConnectorOffset;
 import io.outboxcdc.sql.internal.task.Lsn;
 import org.jspecify.annotations.Nullable;
 import org.junit.jupiter.api.Test;
@@ -18,7 +17,6 @@ import java.time.Duration;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
-import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.atomic.AtomicInteger;
 import java.util.stream.Stream;
@@ -103,7 +101,7 @@ class OffsetCacheTest {
 
     @Test
     void anAnswerThatOutlastsItsSampleServesALaterOneWithoutAFalseGap() {
-        CompletableFuture<Reading<Optional<StoredOffset>>> answer = new CompletableFuture<>();
+        CompletableFuture<Reading<Optional<ConnectorOffset>>> answer = new CompletableFuture<>();
         AtomicInteger asked = new AtomicInteger();
         OffsetRequests slow = new OffsetRequests(URI.create("http://connect"), Duration.ZERO, connector -> {
             asked.incrementAndGet();
@@ -250,18 +248,14 @@ class OffsetCacheTest {
         return new SlotPosition(Optional.ofNullable(reader), Optional.of(new Lsn(confirmed)), outlook);
     }
 
-    private static Optional<StoredOffset> offset(long position) {
+    private static Optional<ConnectorOffset> offset(long position) {
         Optional<Lsn> lsn = Optional.of(new Lsn(position));
-        return Optional.of(new StoredOffset(
-                lsn,
-                lsn,
-                lsn,
-                Optional.empty(),
-                Optional.empty(),
-                Optional.empty(),
-                Optional.empty(),
-                Optional.empty(),
-                WorkerSettings.UNKNOWN,
-                Set.of()));
+        return Optional.of(new ConnectorOffset(Map.of(
+                "lsn_commit",
+                lsn.orElseThrow().position(),
+                "lsn_proc",
+                lsn.orElseThrow().position(),
+                "lsn",
+                lsn.orElseThrow().position())));
     }
 }

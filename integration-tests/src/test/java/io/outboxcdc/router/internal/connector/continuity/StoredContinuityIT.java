@@ -7,8 +7,10 @@ import io.outboxcdc.it.sql.fixture.TestDatabase;
 import io.outboxcdc.it.stored.StoredRelease;
 import io.outboxcdc.router.internal.connector.acks.LossDetector;
 import io.outboxcdc.sql.SqlScripts;
+import io.outboxcdc.sql.internal.task.ConnectorOffset;
 import io.outboxcdc.sql.internal.task.GapRule;
 import io.outboxcdc.sql.internal.task.ReplicationMessage;
+import io.outboxcdc.sql.internal.task.ServerHistory;
 import io.outboxcdc.sql.internal.task.SlotRow;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.extension.RegisterExtension;
@@ -107,16 +109,18 @@ class StoredContinuityIT {
 
     private static KafkaEvidence evidence(
             Optional<LossDetector> detector, ServerSnapshot server, Map<String, ?> offset) {
-        return KafkaEvidence.read(detector, server.registration().flatMap(SlotRow::receipt), new OffsetLabels(offset));
+        return KafkaEvidence.read(
+                detector, server.registration().flatMap(SlotRow::receipt), new ConnectorOffset(offset));
     }
 
     private ServerSnapshot server(JsonNode server, String slot) throws SQLException {
         JsonNode registration = server.required("registration");
         return new ServerSnapshot(
-                server.required("systemId").asText(),
-                server.required("timeline").asLong(),
-                Map.of(),
-                server.required("end").asLong(),
+                new ServerHistory(
+                        server.required("systemId").asText(),
+                        server.required("timeline").asLong(),
+                        Map.of(),
+                        server.required("end").asLong()),
                 /* standby= */ false,
                 server.required("startedAt").asText(),
                 server.required("nowMicros").asLong(),

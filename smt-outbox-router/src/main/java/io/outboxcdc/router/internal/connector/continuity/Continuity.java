@@ -14,10 +14,10 @@ import io.outboxcdc.router.internal.connector.continuity.Situation.SameHistory;
 import io.outboxcdc.router.internal.connector.continuity.Situation.SlotLeads;
 import io.outboxcdc.router.internal.connector.offset.StoredPosition;
 import io.outboxcdc.router.internal.connector.offset.StoredPosition.Kind;
+import io.outboxcdc.sql.internal.task.ConnectorOffset;
 import io.outboxcdc.sql.internal.task.GapRule;
 import io.outboxcdc.sql.internal.task.ListPosition;
 import io.outboxcdc.sql.internal.task.Lsn;
-import io.outboxcdc.sql.internal.task.OffsetFacts;
 import io.outboxcdc.sql.internal.task.Receipt;
 import io.outboxcdc.sql.internal.task.SlotRow;
 import io.outboxcdc.sql.internal.task.TaskCode;
@@ -104,16 +104,17 @@ record Continuity(
         if (slot.active()) {
             return new Wait(TaskCode.SLOT_IN_USE, "the slot is active for another client");
         }
-        if (new OffsetFacts(stored).isOfAnotherSystem(server.systemId())) {
+        if (new ConnectorOffset(stored).isOfAnotherSystem(server.history().systemId())) {
             return new Fail(
                     TaskCode.OFFSET_OF_ANOTHER_SERVER,
-                    "is on system " + server.systemId() + ", but the stored offset is from another PostgreSQL cluster");
+                    "is on system " + server.history().systemId()
+                            + ", but the stored offset is from another PostgreSQL cluster");
         }
         StoredPosition offset = StoredPosition.of(stored).orElse(null);
         if (offset == null) {
             return withoutOffset(slot.confirmed());
         }
-        if (server.standby() && offset.farthest() > server.end()) {
+        if (server.standby() && offset.farthest() > server.history().end()) {
             return new Wait(
                     TaskCode.SERVER_READ_ONLY, "the server is a standby that has not replayed the stored offset yet");
         }
@@ -122,7 +123,7 @@ record Continuity(
                     TaskReason.SLOT_MISMATCH,
                     "is older than the slot that the last recovery created, so that recovery may have run on a copy of this server");
         }
-        OffsetLabels labels = new OffsetLabels(stored);
+        ConnectorOffset labels = new ConnectorOffset(stored);
         Decision decision = withOffset(slot.confirmed(), offset, labels);
         boolean ofOtherSlot = labels.slotOtherThan(slotName).isPresent();
         return ofOtherSlot ? withOffsetOfOtherSlot(decision, slot.confirmed(), labels) : decision;
@@ -144,14 +145,14 @@ record Continuity(
         return rule.result() == GapRule.Result.GAP ? gap(rule) : startAt(slotLsn, Optional.empty());
     }
 
-    private Decision withOffset(long slotLsn, StoredPosition offset, OffsetLabels labels) throws SQLException {
+    private Decision withOffset(long slotLsn, StoredPosition offset, ConnectorOffset labels) throws SQLException {
         if (kafka.kafka() == GapRule.Kafka.LOST) {
             return lostByKafka(kafka.lossReason(), kafka.loss());
         }
         return decide(Situation.classify(offset, labels, server, contents), slotLsn, offset, labels);
     }
 
-    private Decision decide(Situation situation, long slotLsn, StoredPosition offset, OffsetLabels labels) {
+    private Decision decide(Situation situation, long slotLsn, StoredPosition offset, ConnectorOffset labels) {
         if (situation instanceof SameHistory same) {
             return new Resume(same.lsn());
         }
@@ -179,7 +180,7 @@ record Continuity(
     }
 
     /** The settings, now or when the offset was stored, explain only why a slot leads its own offset, not another slot's. */
-    private boolean mayLeadOffset(OffsetLabels labels) {
+    private boolean mayLeadOffset(ConnectorOffset labels) {
         return (slotMayLead || labels.slotMayLead())
                 && labels.slotOtherThan(slotName).isEmpty();
     }
@@ -196,10 +197,14 @@ record Continuity(
      * Makes a start skip nothing, because the offset's slot may have begun later than this one or had another publication. This
      * slot's contents need not match the offset, so only a fork or a shorter WAL shows lost history. A gap remains a gap.
      */
-    private Decision withOffsetOfOtherSlot(Decision decision, long slotLsn, OffsetLabels labels) {
+    private Decision withOffsetOfOtherSlot(Decision decision, long slotLsn, ConnectorOffset labels) {
         if (decision instanceof StartAt start) {
-            boolean forked = labels.fork(server).isPresent();
-            return startAt(slotLsn, start.abandoned().filter(range -> forked || range.to() > server.end()));
+            boolean forked = labels.timeline().flatMap(server.history()::fork).isPresent();
+            return startAt(
+                    slotLsn,
+                    start.abandoned()
+                            .filter(range ->
+                                    forked || range.to() > server.history().end()));
         }
         return decision instanceof Resume ? startAt(slotLsn, Optional.empty()) : decision;
     }

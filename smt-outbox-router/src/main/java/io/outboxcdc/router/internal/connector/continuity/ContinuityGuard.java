@@ -16,8 +16,8 @@ import io.outboxcdc.router.internal.connector.offset.ResumePoint;
 import io.outboxcdc.router.internal.connector.offset.SourceOffset;
 import io.outboxcdc.router.internal.connector.offset.StoredPosition;
 import io.outboxcdc.router.internal.smt.decode.Envelope;
+import io.outboxcdc.sql.internal.task.ConnectorOffset;
 import io.outboxcdc.sql.internal.task.Lsn;
-import io.outboxcdc.sql.internal.task.OffsetFacts;
 import io.outboxcdc.sql.internal.task.OffsetKey;
 import io.outboxcdc.sql.internal.task.SlotRow;
 import io.outboxcdc.sql.internal.task.TaskReason;
@@ -101,7 +101,7 @@ public final class ContinuityGuard {
                 && (detector.isEmpty()
                         || check.server().standby()
                         || !check.registry().takesReceipts());
-        OffsetLabels previous = new OffsetLabels(check.stored());
+        StreamLabels previous = new StreamLabels(check.stored());
         Map<String, Object> stored = previous.removed();
         Decision decision = check.decision();
         long position = decision.position();
@@ -133,7 +133,7 @@ public final class ContinuityGuard {
         TransactionSampler sampler = new TransactionSampler(settings, config.asMap(), check);
         stream = Optional.of(
                 new CheckedStream(settings, check, receipts, labels, position, new QuietOffsets(resumed), sampler));
-        boolean unfinished = new OffsetFacts(stored).isOfUnfinishedSnapshot() && !snapshotTaken();
+        boolean unfinished = new ConnectorOffset(stored).isOfUnfinishedSnapshot() && !snapshotTaken();
         boolean snapshot = unfinished || snapshotter.shouldSnapshotData(!stored.isEmpty(), false);
         // Only an existing slot can overlap the snapshot. At position 0, Debezium creates the slot, which then begins
         // exactly at the snapshot.

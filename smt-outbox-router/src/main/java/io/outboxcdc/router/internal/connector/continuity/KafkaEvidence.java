@@ -5,6 +5,7 @@ import io.outboxcdc.router.internal.connector.acks.Logs;
 import io.outboxcdc.router.internal.connector.acks.LossDetector;
 import io.outboxcdc.router.internal.connector.acks.TopicMarks;
 import io.outboxcdc.sql.internal.task.AcksEntry;
+import io.outboxcdc.sql.internal.task.ConnectorOffset;
 import io.outboxcdc.sql.internal.task.GapRule.Kafka;
 import io.outboxcdc.sql.internal.task.Receipt;
 import io.outboxcdc.sql.internal.task.TaskReason;
@@ -45,11 +46,11 @@ public record KafkaEvidence(String cluster, Kafka kafka, String loss, boolean an
         if (AcksEntry.isNeededBy(offset) || detector.clusterId().isEmpty()) {
             return false;
         }
-        KafkaEvidence found = read(Optional.of(detector), receipt, new OffsetLabels(offset));
+        KafkaEvidence found = read(Optional.of(detector), receipt, new ConnectorOffset(offset));
         return found.answered && found.kafka != Kafka.LOST;
     }
 
-    static KafkaEvidence read(Optional<LossDetector> detector, Optional<Receipt> stored, OffsetLabels offset) {
+    static KafkaEvidence read(Optional<LossDetector> detector, Optional<Receipt> stored, ConnectorOffset offset) {
         String cluster = detector.map(kafka -> kafka.clusterId()
                         .orElseThrow(() -> new RetriableException("Waiting for Kafka to report its cluster id.")))
                 .orElse("");

@@ -1,8 +1,8 @@
 package io.outboxcdc.router.internal.connector.continuity;
 
 import io.outboxcdc.router.internal.connector.offset.SourceOffset;
+import io.outboxcdc.sql.internal.task.ConnectorOffset;
 import io.outboxcdc.sql.internal.task.ListPosition;
-import io.outboxcdc.sql.internal.task.OffsetFacts;
 import io.outboxcdc.sql.internal.task.OffsetKey;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -40,7 +40,7 @@ public final class RewoundOffset {
                     settings.slot());
             Map<String, Object> offset = new HashMap<>(stored);
             CLAIMS.forEach(key -> key.removeFrom(offset));
-            if (new OffsetFacts(stored).isOfUnfinishedSnapshot()) {
+            if (new ConnectorOffset(stored).isOfUnfinishedSnapshot()) {
                 return offset;
             }
             OffsetKey.OF_KEEPALIVE.forEach(key -> key.removeFrom(offset));

@@ -1,22 +1,17 @@
 package io.outboxcdc.router.internal.connector.continuity;
 
 import io.outboxcdc.router.internal.connector.continuity.ServerSnapshot.Slot;
-import io.outboxcdc.sql.internal.task.Lsn;
+import io.outboxcdc.sql.internal.task.ServerHistory;
 
 import java.sql.SQLException;
 import java.time.Duration;
-import java.util.Map;
 import java.util.Optional;
 import java.util.concurrent.locks.LockSupport;
-import java.util.regex.Pattern;
-import java.util.stream.Collectors;
 
 /** Reads the server's identity, history and slots. */
 record ServerReader(Session session) {
 
     private static final Duration RELEASE = Duration.ofSeconds(3);
-    private static final Pattern HISTORY_LINE = Pattern.compile("(?m)^(\\d+)\\s+(\\p{XDigit}+/\\p{XDigit}+)");
-
     private static final String SLOT = """
             SELECT confirmed_flush_lsn - '0/0', active,
                 j ->> 'wal_status' = 'lost' OR j ->> 'invalidation_reason' IS NOT NULL OR j ->> 'conflicting' = 'true',
@@ -29,20 +24,15 @@ record ServerReader(Session session) {
         // Check for a standby before reading the timeline, which a promotion between the two queries would change.
         boolean standby = session.one("SELECT pg_is_in_recovery()", row -> row.getBoolean(1));
         long now = session.one("SELECT (extract(epoch FROM now()) * 1000000)::bigint", row -> row.getLong(1));
-        return session.one(
-                "IDENTIFY_SYSTEM",
-                row -> new ServerSnapshot(
-                        row.getString("systemid"),
-                        row.getLong("timeline"),
-                        forks(row.getLong("timeline")),
-                        Lsn.parse(row.getString("xlogpos")).position(),
-                        standby,
-                        startedAt(),
-                        now,
-                        slot,
-                        registry.read(session, slotName),
-                        hasDecoded(slotName),
-                        registry.isRecordable()));
+        return new ServerSnapshot(
+                ServerHistory.read(session.jdbc()),
+                standby,
+                startedAt(),
+                now,
+                slot,
+                registry.read(session, slotName),
+                hasDecoded(slotName),
+                registry.isRecordable());
     }
 
     Optional<Slot> slot(String name) throws SQLException {
@@ -95,20 +85,5 @@ record ServerReader(Session session) {
                         row -> row.getBoolean(1),
                         slot)
                 .orElse(false);
-    }
-
-    private Map<Long, Long> forks(long timeline) throws SQLException {
-        if (timeline == 1) {
-            return Map.of();
-        }
-        String history = session.ifAllowed("TIMELINE_HISTORY " + timeline, row -> row.getString("content"))
-                .orElse("");
-        return HISTORY_LINE
-                .matcher(history)
-                .results()
-                .collect(Collectors.toMap(
-                        line -> Long.parseLong(line.group(1)),
-                        line -> Lsn.parse(line.group(2)).position(),
-                        Math::min));
     }
 }

@@ -10,7 +10,6 @@ import java.sql.Connection;
 import java.sql.SQLException;
 import java.util.List;
 import java.util.Optional;
-import java.util.regex.Pattern;
 
 /** One connection with the connector's credentials. Unlike Debezium's it never reconnects, so all answers are from one server. */
 public record Session(Connection jdbc) implements AutoCloseable {
@@ -21,9 +20,6 @@ public record Session(Connection jdbc) implements AutoCloseable {
 
     /** The default socket timeout of the task's other connections. */
     private static final int SLOW_LOGIN_SECONDS = 30;
-
-    /** The SQLSTATEs that are not a refusal: connection errors, deadlock, insufficient resources, shutdown and lock timeout. */
-    private static final Pattern TRANSIENT = Pattern.compile("(08|40|53|57)...|55P03");
 
     public static Session plain(StreamSettings settings) throws SQLException {
         return open(settings.jdbc().edit(), NAME);
@@ -67,16 +63,8 @@ public record Session(Connection jdbc) implements AutoCloseable {
         Jdbc.execute(jdbc, sql, parameters);
     }
 
-    /** The first row, or nothing if the server refuses. Managed services refuse functions, each with its own SQLSTATE. */
     public <T> Optional<T> ifAllowed(String sql, RowMapper<T> mapper, Object... parameters) throws SQLException {
-        try {
-            return list(sql, mapper, parameters).stream().findFirst();
-        } catch (SQLException e) {
-            if (e.getSQLState() == null || TRANSIENT.matcher(e.getSQLState()).matches()) {
-                throw e;
-            }
-            return Optional.empty();
-        }
+        return Jdbc.ifAllowed(jdbc, sql, mapper, parameters);
     }
 
     @Override

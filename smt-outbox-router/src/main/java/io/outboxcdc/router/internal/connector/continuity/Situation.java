@@ -6,6 +6,7 @@ import io.outboxcdc.router.internal.connector.continuity.Situation.SameHistory;
 import io.outboxcdc.router.internal.connector.continuity.Situation.SlotLeads;
 import io.outboxcdc.router.internal.connector.offset.StoredPosition;
 import io.outboxcdc.router.internal.connector.offset.StoredPosition.Kind;
+import io.outboxcdc.sql.internal.task.ConnectorOffset;
 
 import java.sql.SQLException;
 import java.util.Optional;
@@ -39,17 +40,17 @@ sealed interface Situation {
 
     /** Decodes the server's slot up to the shared LSN. It looks beyond only if the answer depends on it, since that can take long. */
     static Situation classify(
-            StoredPosition offset, OffsetLabels labels, ServerSnapshot server, Optional<SlotOutline> contents)
+            StoredPosition offset, ConnectorOffset labels, ServerSnapshot server, Optional<SlotOutline> contents)
             throws SQLException {
         long slotLsn = server.slot().orElseThrow().confirmed();
-        Optional<Long> fork = labels.fork(server);
-        long sharedLsn = Math.min(offset.commit(), fork.orElse(server.end()));
+        Optional<Long> fork = labels.timeline().flatMap(server.history()::fork);
+        long sharedLsn = Math.min(offset.commit(), fork.orElse(server.history().end()));
         boolean reachesOffset = sharedLsn == offset.commit();
         SkippedRange skipped = new SkippedRange(contents, offset, slotLsn, sharedLsn);
 
         // A lead is harmless if the slot's next transaction is the partly delivered one.
         if (slotLsn > sharedLsn) {
-            return skipped.precedesOffsetTransaction(server.end())
+            return skipped.precedesOffsetTransaction(server.history().end())
                     ? new SameHistory(slotLsn)
                     : new SlotLeads(sharedLsn);
         }
@@ -57,7 +58,9 @@ sealed interface Situation {
         boolean matches = skipped.matchesOffset(/* movedByOthers= */ fork.isPresent() || labels.slotMayLead());
         // The commit of a partly delivered transaction can have followed the fork, and so be missing here.
         boolean commitMayBeLost = fork.isPresent() && offset.kind() == Kind.IN_TRANSACTION;
-        if (reachesOffset && ((matches && !commitMayBeLost) || skipped.precedesOffsetTransaction(server.end()))) {
+        if (reachesOffset
+                && ((matches && !commitMayBeLost)
+                        || skipped.precedesOffsetTransaction(server.history().end()))) {
             return new SameHistory(sharedLsn);
         }
         // Timeline ids are reused after a restore, so the slot's contents must agree with the fork.

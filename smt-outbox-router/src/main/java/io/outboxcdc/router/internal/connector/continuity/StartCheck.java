@@ -4,6 +4,7 @@ import io.debezium.spi.snapshot.Snapshotter;
 import io.outboxcdc.router.internal.connector.acks.LossDetector;
 import io.outboxcdc.router.internal.connector.continuity.Decision.Fail;
 import io.outboxcdc.router.internal.connector.offset.StoredPosition;
+import io.outboxcdc.sql.internal.task.ConnectorOffset;
 import io.outboxcdc.sql.internal.task.GapRule;
 import io.outboxcdc.sql.internal.task.SlotRow;
 import io.outboxcdc.sql.internal.task.TaskCode;
@@ -53,7 +54,7 @@ record StartCheck(
             // shows no false gap.
             Map<String, ?> stored = offset.get();
             KafkaEvidence kafka = KafkaEvidence.read(
-                    detector, server.registration().flatMap(SlotRow::receipt), new OffsetLabels(stored));
+                    detector, server.registration().flatMap(SlotRow::receipt), new ConnectorOffset(stored));
             // Once the probe has read the slot, the session runs no further query.
             boolean awaitsList = registry.awaitsList(session, settings.slot())
                     || (stored.isEmpty() && StoredLists.anyOfSlot(session, settings));
@@ -76,7 +77,7 @@ record StartCheck(
                             .filter(read -> read.kind() != StoredPosition.Kind.START)
                             .map(StoredPosition::commit)
                             .orElse(0L));
-            Optional<String> former = new OffsetLabels(stored).slotOtherThan(settings.slot());
+            Optional<String> former = new ConnectorOffset(stored).slotOtherThan(settings.slot());
             StartDecision start = cutover.isPresent()
                     ? new StartDecision(continuity, cutover.get())
                     : StartDecision.of(continuity)

@@ -8,8 +8,8 @@ import io.outboxcdc.router.internal.smt.config.Settings;
 import io.outboxcdc.router.internal.smt.decode.SourceCatalog;
 import io.outboxcdc.router.internal.smt.route.Router;
 import io.outboxcdc.router.internal.smt.route.Verdict;
+import io.outboxcdc.sql.internal.task.ConnectorOffset;
 import io.outboxcdc.sql.internal.task.HoldPosition;
-import io.outboxcdc.sql.internal.task.OffsetFacts;
 import io.outboxcdc.sql.internal.task.RowSecurity;
 import io.outboxcdc.sql.internal.task.TaskCode;
 import org.apache.kafka.connect.connector.ConnectRecord;
@@ -71,7 +71,7 @@ public final class TaskHolds {
         Optional<HoldPosition> sent = exactlyOnce ? Optional.empty() : stream.map(HoldingStream::sentPosition);
         boolean snapshot = start.stored().isEmpty()
                 ? options.takesSnapshot()
-                : new OffsetFacts(start.stored()).isOfUnfinishedSnapshot();
+                : new ConnectorOffset(start.stored()).isOfUnfinishedSnapshot();
         // Closing only disconnects. The session reconnects when the stream needs it.
         try (HoldSession session =
                 new HoldSession(settings, installed.orElseThrow().tables())) {

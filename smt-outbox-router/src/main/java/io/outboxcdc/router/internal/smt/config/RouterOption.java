@@ -1,5 +1,6 @@
 package io.outboxcdc.router.internal.smt.config;
 
+import io.outboxcdc.sql.internal.task.RouterDefaults;
 import org.apache.kafka.common.config.ConfigDef.Importance;
 
 import static org.apache.kafka.common.config.ConfigDef.Importance.HIGH;
@@ -24,28 +25,28 @@ public enum RouterOption {
             "table.field.event.id",
             Group.TABLE,
             "Event id column",
-            OptionKind.column("id"),
+            OptionKind.column(RouterDefaults.ID_COLUMN),
             LOW,
             "Column for the id header."),
     EVENT_KEY(
             "table.field.event.key",
             Group.TABLE,
             "Key column",
-            OptionKind.column("aggregateid"),
+            OptionKind.column(RouterDefaults.KEY_COLUMN),
             LOW,
             "Column for the record key; falls back to aggregate_id."),
     EVENT_TYPE(
             "table.field.event.type",
             Group.TABLE,
             "Event type column",
-            OptionKind.column("type"),
+            OptionKind.column(RouterDefaults.EVENT_TYPE_COLUMN),
             LOW,
             "Column of the event type; falls back to event_type."),
     PAYLOAD(
             "table.field.event.payload",
             Group.TABLE,
             "Payload column",
-            OptionKind.column("payload"),
+            OptionKind.column(RouterDefaults.PAYLOAD_COLUMN),
             LOW,
             "Column for the record value."),
     TIMESTAMP(
@@ -129,21 +130,21 @@ public enum RouterOption {
             "route.by.field",
             Group.ROUTER,
             "Aggregate type column",
-            OptionKind.column("aggregatetype"),
+            OptionKind.column(RouterDefaults.AGGREGATE_TYPE_COLUMN),
             HIGH,
             "Column of the aggregate type; falls back to aggregate_type."),
     TOPIC_REGEX(
             "route.topic.regex",
             Group.ROUTER,
             "Topic regex",
-            OptionKind.text("(?<routedByValue>.*)", Check.REGEX),
+            OptionKind.text(RouterDefaults.TOPIC_REGEX, Check.REGEX),
             LOW,
             "Expression that the whole aggregate type must match."),
     TOPIC_REPLACEMENT(
             "route.topic.replacement",
             Group.ROUTER,
             "Topic replacement",
-            OptionKind.text("outbox.event.${routedByValue}", Check.ANY),
+            OptionKind.text(RouterDefaults.TOPIC_REPLACEMENT, Check.ANY),
             HIGH,
             "Topic name, which can refer to groups of route.topic.regex."),
     ALLOW_LIST(
@@ -260,14 +261,14 @@ public enum RouterOption {
             "dead.letter.topic",
             Group.SAFETY,
             "Dead-letter topic",
-            OptionKind.text("outbox.dead-letter", Check.TOPIC),
+            OptionKind.text(RouterDefaults.DEAD_LETTER_TOPIC, Check.TOPIC),
             HIGH,
             "Topic for invalid rows. It must not be an event topic."),
     MAX_BYTES(
             "max.record.bytes",
             Group.SAFETY,
             "Maximum record size",
-            OptionKind.number(1_000_000, Check.BYTES),
+            OptionKind.number(RouterDefaults.MAX_RECORD_BYTES, Check.BYTES),
             MEDIUM,
             "Maximum size of key, value and headers before conversion, plus ten bytes per header."),
     TOPIC_PARTITIONS(

@@ -5,6 +5,7 @@ import io.outboxcdc.router.internal.smt.config.Choice;
 import io.outboxcdc.router.internal.smt.config.Placement;
 import io.outboxcdc.router.internal.smt.config.RouterOption;
 import io.outboxcdc.router.internal.smt.config.Settings;
+import io.outboxcdc.sql.internal.task.RouterDefaults;
 import org.apache.kafka.common.config.ConfigDef;
 import org.apache.kafka.common.config.ConfigDef.Width;
 import org.apache.kafka.common.config.ConfigException;
@@ -179,10 +180,10 @@ public final class SettingsReader {
     private Settings.Columns columns(boolean withEventType) {
         return new Settings.Columns(
                 required(RouterOption.EVENT_ID),
-                spellings(RouterOption.EVENT_KEY, "aggregate_id"),
-                spellings(RouterOption.ROUTE_BY, "aggregate_type"),
+                spellings(RouterOption.EVENT_KEY, RouterDefaults.KEY_FALLBACK),
+                spellings(RouterOption.ROUTE_BY, RouterDefaults.AGGREGATE_TYPE_FALLBACK),
                 required(RouterOption.PAYLOAD),
-                withEventType ? spellings(RouterOption.EVENT_TYPE, "event_type") : List.of(),
+                withEventType ? spellings(RouterOption.EVENT_TYPE, RouterDefaults.EVENT_TYPE_FALLBACK) : List.of(),
                 text(RouterOption.HEADERS),
                 text(RouterOption.TIMESTAMP),
                 text(RouterOption.SCHEMA_VERSION),

@@ -13,6 +13,7 @@ import io.outboxcdc.sql.internal.task.GapRule;
 import io.outboxcdc.sql.internal.task.ListPosition;
 import io.outboxcdc.sql.internal.task.OffsetKey;
 import io.outboxcdc.sql.internal.task.Receipt;
+import io.outboxcdc.sql.internal.task.ServerHistory;
 import io.outboxcdc.sql.internal.task.SlotRow;
 import io.outboxcdc.sql.internal.task.TaskCode;
 import org.apache.kafka.connect.source.SourceRecord;
@@ -329,10 +330,7 @@ class ContinuityTest {
             marks.add(new End(100 * n));
         }
         ServerSnapshot server = new ServerSnapshot(
-                system,
-                1L + forks.size(),
-                forks,
-                100L * LAST,
+                new ServerHistory(system, 1L + forks.size(), forks, 100L * LAST),
                 standby,
                 "",
                 2 * LATER,

@@ -5,6 +5,7 @@ import io.outboxcdc.router.internal.connector.acks.IdleAcks;
 import io.outboxcdc.router.internal.connector.acks.Logs;
 import io.outboxcdc.router.internal.connector.acks.LossDetector;
 import io.outboxcdc.sql.internal.task.AcksEntry;
+import io.outboxcdc.sql.internal.task.ConnectorOffset;
 import io.outboxcdc.sql.internal.task.GapRule.Kafka;
 import io.outboxcdc.sql.internal.task.OffsetKey;
 import org.apache.kafka.clients.producer.RecordMetadata;
@@ -128,7 +129,7 @@ class LostAcksEntryTest implements Logs, IdleAcks.Store {
     private Kafka restart(long clockMillis) {
         submitted = Optional.empty();
         detector = new LossDetector(this);
-        Kafka found = KafkaEvidence.read(Optional.of(detector), Optional.empty(), new OffsetLabels(resolved()))
+        Kafka found = KafkaEvidence.read(Optional.of(detector), Optional.empty(), new ConnectorOffset(resolved()))
                 .kafka();
         detector.labelWith(new AcksLabel(topic -> true, Map.of()));
         idle = new IdleAcks(

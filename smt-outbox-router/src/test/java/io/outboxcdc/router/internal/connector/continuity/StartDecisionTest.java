@@ -1,6 +1,7 @@
 package io.outboxcdc.router.internal.connector.continuity;
 
 import io.outboxcdc.sql.internal.task.GapRule;
+import io.outboxcdc.sql.internal.task.ServerHistory;
 import io.outboxcdc.sql.internal.task.SlotRow;
 import io.outboxcdc.sql.internal.task.TaskCode;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -33,10 +34,7 @@ class StartDecisionTest {
                         new SlotRow("outbox", 50, Instant.EPOCH, false, 0, false, Optional.empty()))
                 .filter(row -> registered);
         ServerSnapshot server = new ServerSnapshot(
-                "1",
-                1,
-                Map.of(),
-                800,
+                new ServerHistory("1", 1, Map.of(), 800),
                 false,
                 "",
                 0,
