@@ -1,5 +1,8 @@
 package io.outboxcdc.sql;
 
+import io.outboxcdc.sql.internal.task.store.QualifiedName;
+import io.outboxcdc.sql.internal.task.store.SupportingTable;
+
 import java.nio.charset.StandardCharsets;
 import java.util.Locale;
 import java.util.regex.Matcher;
@@ -9,7 +12,7 @@ import java.util.regex.Pattern;
  * A schema and a table, spelled as in the catalog. The tables and functions that support an outbox or inbox are in its
  * schema and are named {@code <table>_<suffix>}.
  */
-public record TableName(String schema, String table) {
+public record TableName(String schema, String table) implements QualifiedName {
 
     /** The outbox of the scripts as shipped. */
     public static final TableName OUTBOX = new TableName("public", "outbox");
@@ -82,6 +85,11 @@ public record TableName(String schema, String table) {
     /** A supporting table or function: {@code related("slot")} of {@code public.outbox} is {@code public.outbox_slot}. */
     public TableName related(String suffix) {
         return new TableName(schema, table + "_" + suffix);
+    }
+
+    /** For this project's own programs; not part of the API. */
+    public TableName related(SupportingTable kind) {
+        return new TableName(schema, kind.nameBeside(this));
     }
 
     /** The name for messages and configuration files; {@link #parse} reads it back. Use {@link #sql} in statements. */

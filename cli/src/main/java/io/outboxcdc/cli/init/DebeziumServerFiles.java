@@ -9,6 +9,8 @@ import java.util.Map;
 import java.util.TreeMap;
 import java.util.stream.Collectors;
 
+import static io.outboxcdc.sql.internal.task.store.SupportingTable.SERVER_OFFSET;
+
 /** The files of a pipeline that Debezium Server delivers to RabbitMQ or NATS JetStream. */
 record DebeziumServerFiles(PipelineNames names, Broker broker) {
 
@@ -74,7 +76,7 @@ record DebeziumServerFiles(PipelineNames names, Broker broker) {
                         "debezium.source.offset.storage",
                         Logins.variablePrefix(names) + "DB_",
                         names.role("cdc"),
-                        names.outbox().related("server_offset"),
+                        names.outbox().related(SERVER_OFFSET),
                         source(connector)));
         return files;
     }

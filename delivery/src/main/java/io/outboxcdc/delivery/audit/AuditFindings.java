@@ -9,10 +9,11 @@ import io.outboxcdc.delivery.topic.HeaderText;
 import io.outboxcdc.delivery.topic.RecordTable;
 import io.outboxcdc.pipeline.deadletter.DeadLetterJournal;
 import io.outboxcdc.pipeline.postgres.Sql;
-import io.outboxcdc.pipeline.postgres.catalog.CatalogReader;
 import io.outboxcdc.pipeline.postgres.table.AuditFindingsTable;
 import io.outboxcdc.pipeline.postgres.table.HoldTables;
 import io.outboxcdc.sql.TableName;
+import io.outboxcdc.sql.internal.task.store.OutboxStore;
+import io.outboxcdc.sql.internal.task.store.StoredTable;
 import org.apache.kafka.clients.consumer.ConsumerRecord;
 
 import java.sql.SQLException;
@@ -25,6 +26,9 @@ import java.util.stream.Collectors;
 import java.util.stream.Stream;
 
 import static io.outboxcdc.pipeline.postgres.table.AuditFindingsTable.OPEN;
+import static io.outboxcdc.sql.internal.task.store.SupportingTable.AUDIT_EVENT;
+import static io.outboxcdc.sql.internal.task.store.SupportingTable.ORIGIN;
+import static io.outboxcdc.sql.internal.task.store.SupportingTable.SLOT;
 
 /** The missing, unverified, duplicated and held events. They are kept in the database, because a deleted topic can leave millions. */
 record AuditFindings(AuditStore store, AuditScope scope) {
@@ -44,7 +48,7 @@ record AuditFindings(AuditStore store, AuditScope scope) {
                         + " AS waiting WHERE reason IS NULL AND waiting.event_id = event.event_id)";
         store.write(() -> Sql.execute(
                 store.connection(),
-                "UPDATE " + store.table("event") + " AS event SET released_xid = ?, found_at = now()"
+                "UPDATE " + store.table(AUDIT_EVENT) + " AS event SET released_xid = ?, found_at = now()"
                         + " WHERE pipeline = ? AND state = 'held' AND released_xid IS NULL" + released,
                 window.previous().xid(),
                 store.pipeline()));
@@ -91,7 +95,8 @@ record AuditFindings(AuditStore store, AuditScope scope) {
                     .ids(OPEN + " AND event_id = ANY (?::text[]) AND (aggregate_type = ANY (?::text[])) IS NOT FALSE");
             store.write(() -> Sql.execute(
                     store.connection(),
-                    "DELETE FROM " + store.table("event") + " WHERE pipeline = ? AND event_id IN (" + matching + ")",
+                    "DELETE FROM " + store.table(AUDIT_EVENT) + " WHERE pipeline = ? AND event_id IN (" + matching
+                            + ")",
                     store.pipeline(),
                     group.getValue().toArray(String[]::new),
                     group.getKey().toArray(String[]::new)));
@@ -109,7 +114,7 @@ record AuditFindings(AuditStore store, AuditScope scope) {
         if (!holds.isEmpty()) {
             Sql.execute(
                     store.connection(),
-                    "UPDATE " + store.table("event")
+                    "UPDATE " + store.table(AUDIT_EVENT)
                             + " SET state = 'held' WHERE pipeline = ? AND " + OPEN
                             + " AND event_id IN (SELECT event_id FROM "
                             + holds.waiting(List.of(store.pipeline())) + " AS waiting WHERE reason IS NULL)",
@@ -128,8 +133,9 @@ record AuditFindings(AuditStore store, AuditScope scope) {
     /** Whether a recovery or redrive may have duplicated events on purpose. Their records carry no replay header. */
     boolean wasRepairedSince(Instant time) throws SQLException {
         for (TableName outbox : scope.ids()) {
-            if (hasEntry(DeadLetterJournal.beside(outbox, "_origin"), "moved_at", time)
-                    || hasEntry(Sql.related(outbox, "slot"), "registered_at", time)) {
+            OutboxStore tables = OutboxStore.open(store.connection(), outbox);
+            if (hasEntry(tables.table(ORIGIN), "moved_at", time)
+                    || hasEntry(tables.table(SLOT), "registered_at", time)) {
                 return true;
             }
         }
@@ -148,9 +154,9 @@ record AuditFindings(AuditStore store, AuditScope scope) {
                 .orElse("");
     }
 
-    private boolean hasEntry(TableName table, String column, Instant since) throws SQLException {
-        return Sql.exists(store.connection(), table, column)
-                && (!new CatalogReader(store.connection()).isReadable(table)
+    private boolean hasEntry(StoredTable table, String column, Instant since) throws SQLException {
+        return table.has(column)
+                && (!table.isReadable()
                         || Sql.isTrue(
                                 store.connection(),
                                 "EXISTS (SELECT FROM " + table.sql() + " WHERE " + column + " >= "
@@ -160,7 +166,7 @@ record AuditFindings(AuditStore store, AuditScope scope) {
     private void deleteWhere(String condition) throws SQLException {
         Sql.execute(
                 store.connection(),
-                "DELETE FROM " + store.table("event") + " WHERE pipeline = ? AND " + condition,
+                "DELETE FROM " + store.table(AUDIT_EVENT) + " WHERE pipeline = ? AND " + condition,
                 store.pipeline());
     }
 

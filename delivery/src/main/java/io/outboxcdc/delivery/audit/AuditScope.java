@@ -8,12 +8,19 @@ import io.outboxcdc.pipeline.postgres.catalog.CatalogReader;
 import io.outboxcdc.pipeline.postgres.table.AuditFacts;
 import io.outboxcdc.pipeline.postgres.table.AuditReading;
 import io.outboxcdc.sql.TableName;
+import io.outboxcdc.sql.internal.task.store.RowSecurity;
+import io.outboxcdc.sql.internal.task.store.SupportingTable;
 
 import java.sql.Connection;
 import java.sql.SQLException;
 import java.util.List;
 import java.util.Optional;
 import java.util.function.Predicate;
+
+import static io.outboxcdc.sql.internal.task.store.SupportingTable.AUDIT_EVENT;
+import static io.outboxcdc.sql.internal.task.store.SupportingTable.AUDIT_MARK;
+import static io.outboxcdc.sql.internal.task.store.SupportingTable.AUDIT_STATE;
+import static io.outboxcdc.sql.internal.task.store.SupportingTable.UPKEEP;
 
 /** A connector's tables, and whether they can be audited. */
 record AuditScope(Pipeline pipeline, List<MappedTable> tables) {
@@ -53,8 +60,8 @@ record AuditScope(Pipeline pipeline, List<MappedTable> tables) {
             throw new CannotAuditException(AuditReading.whyNoHome(connection, ids()));
         }
         TableName home = found.get();
-        for (String suffix : List.of("audit_state", "audit_mark", "audit_event")) {
-            TableName table = Sql.related(home, suffix);
+        for (SupportingTable kind : List.of(AUDIT_STATE, AUDIT_MARK, AUDIT_EVENT)) {
+            TableName table = home.related(kind);
             if (pipeline.excludedBy(table).isEmpty()
                     && Sql.isTrue(
                             connection,
@@ -83,7 +90,7 @@ record AuditScope(Pipeline pipeline, List<MappedTable> tables) {
             if (new CatalogReader(connection).isOfRelay(table.id())) {
                 throw new CannotAuditException(AuditFacts.RELAYED);
             }
-            Optional<String> hidden = AuditReading.hiddenRows(connection, table.id(), "|" + AuditReading.TABLES);
+            Optional<String> hidden = AuditReading.hiddenRows(connection, table.id(), RowSecurity.Tables.FOR_AUDIT);
             if (hidden.isPresent()) {
                 throw new CannotAuditException(hidden.get());
             }
@@ -93,11 +100,8 @@ record AuditScope(Pipeline pipeline, List<MappedTable> tables) {
     /** Why the retention of an outbox does not wait for the audit. */
     Optional<String> retentionProblem(AuditStore store) throws SQLException {
         for (TableName outbox : ids()) {
-            List<String> fix = Sql.texts(
-                    store.connection(),
-                    MISSING_GRANT,
-                    store.table("state"),
-                    Sql.related(outbox, "upkeep").sql());
+            List<String> fix =
+                    Sql.texts(store.connection(), MISSING_GRANT, store.table(AUDIT_STATE), UPKEEP.sql(outbox));
             if (!fix.isEmpty()) {
                 return Optional.of(
                         "the retention of " + outbox.unquoted() + " cannot read the audit's tables; run " + fix.get(0));

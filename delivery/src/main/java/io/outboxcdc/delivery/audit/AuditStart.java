@@ -26,6 +26,8 @@ import java.util.Optional;
 import java.util.Set;
 import java.util.stream.Collectors;
 
+import static io.outboxcdc.sql.internal.task.store.SupportingTable.AUDIT_MARK;
+
 /** Stores an audit's first checkpoint. From then on, retention waits for the audit. */
 record AuditStart(AuditStore store, AuditScope scope, TopicLog log) {
 
@@ -99,7 +101,7 @@ record AuditStart(AuditStore store, AuditScope scope, TopicLog log) {
                 return Optional.empty();
             }
         }
-        long xid = Sql.number(connection, AFTER_CREATION, store.table("mark"));
+        long xid = Sql.number(connection, AFTER_CREATION, store.table(AUDIT_MARK));
         String times = scope.tables().stream()
                 .map(table -> "SELECT " + table.time().orElse("now()") + " FROM " + table.name() + " WHERE "
                         + Transactions.since("xmin", xid))

@@ -7,6 +7,7 @@ import io.outboxcdc.pipeline.postgres.table.AuditFindingsTable;
 import io.outboxcdc.sql.internal.Poolers;
 import io.outboxcdc.sql.internal.task.SqlTransactions;
 import io.outboxcdc.sql.internal.task.SqlTransactions.Work;
+import io.outboxcdc.sql.internal.task.store.SupportingTable;
 
 import java.sql.Connection;
 import java.sql.SQLException;
@@ -15,6 +16,9 @@ import java.time.ZoneOffset;
 import java.util.List;
 import java.util.Optional;
 import java.util.UUID;
+
+import static io.outboxcdc.sql.internal.task.store.SupportingTable.AUDIT_MARK;
+import static io.outboxcdc.sql.internal.task.store.SupportingTable.AUDIT_STATE;
 
 /** One pipeline's state and checkpoints. They are in the outbox's database, so a failover or restore takes them back together with the rows. */
 record AuditStore(Connection connection, AuditFindingsTable findings) {
@@ -69,7 +73,7 @@ record AuditStore(Connection connection, AuditFindingsTable findings) {
         return inTransaction(settings, () -> {
             Sql.execute(
                     connection,
-                    "INSERT INTO " + table("state")
+                    "INSERT INTO " + table(AUDIT_STATE)
                             + " (pipeline) VALUES (?) ON CONFLICT (pipeline) DO UPDATE SET checked_at = now()",
                     pipeline());
             return work.run();
@@ -86,12 +90,15 @@ record AuditStore(Connection connection, AuditFindingsTable findings) {
 
     void setObstacle(String reason) throws SQLException {
         write(() -> Sql.execute(
-                connection, "UPDATE " + table("state") + " SET obstacle = ? WHERE pipeline = ?", reason, pipeline()));
+                connection,
+                "UPDATE " + table(AUDIT_STATE) + " SET obstacle = ? WHERE pipeline = ?",
+                reason,
+                pipeline()));
     }
 
     /** Records the current routing, and returns the first transaction to which it is known to apply. */
     long routedSince(UUID routing) throws SQLException {
-        return write(() -> Sql.texts(connection, ROUTING.formatted(table("state")), routing, pipeline())).stream()
+        return write(() -> Sql.texts(connection, ROUTING.formatted(table(AUDIT_STATE)), routing, pipeline())).stream()
                 .map(Long::parseLong)
                 .findFirst()
                 .orElse(Long.MAX_VALUE);
@@ -101,7 +108,7 @@ record AuditStore(Connection connection, AuditFindingsTable findings) {
     List<Checkpoint> history() throws SQLException {
         return Sql.list(
                 connection,
-                "SELECT before_xid, taken_at, complete, verified, unverified, listed, missing FROM " + table("mark")
+                "SELECT before_xid, taken_at, complete, verified, unverified, listed, missing FROM " + table(AUDIT_MARK)
                         + " WHERE pipeline = ? AND xmin = written_xid ORDER BY 1",
                 row -> new Checkpoint(
                         row.getLong(1),
@@ -126,7 +133,7 @@ record AuditStore(Connection connection, AuditFindingsTable findings) {
     boolean hasBegun() throws SQLException {
         return Sql.isTrue(
                 connection,
-                "EXISTS (SELECT FROM " + table("state") + " WHERE pipeline = ? AND routing IS NOT NULL)",
+                "EXISTS (SELECT FROM " + table(AUDIT_STATE) + " WHERE pipeline = ? AND routing IS NOT NULL)",
                 pipeline());
     }
 
@@ -143,10 +150,10 @@ record AuditStore(Connection connection, AuditFindingsTable findings) {
             if (first) {
                 Mark now = Mark.take(connection);
                 Checkpoint checkpoint = earlier.orElse(Checkpoint.first(now.xid(), now.time()));
-                Sql.execute(connection, "DELETE FROM " + table("mark") + " WHERE pipeline = ?", pipeline());
+                Sql.execute(connection, "DELETE FROM " + table(AUDIT_MARK) + " WHERE pipeline = ?", pipeline());
                 Sql.execute(
                         connection,
-                        "UPDATE " + table("state")
+                        "UPDATE " + table(AUDIT_STATE)
                                 + " SET routing = ?, routed_xid = 0, doubt = '', doubted_at = NULL, routed_at = "
                                 + (hasRows ? Sql.timestamp(checkpoint.time()) : "NULL")
                                 + " WHERE pipeline = ?",
@@ -162,7 +169,7 @@ record AuditStore(Connection connection, AuditFindingsTable findings) {
     void add(Checkpoint checkpoint, LogPositions starts, LogPositions ends, String doubt) throws SQLException {
         Sql.execute(
                 connection,
-                "INSERT INTO " + table("mark")
+                "INSERT INTO " + table(AUDIT_MARK)
                         + " (pipeline, before_xid, taken_at, complete, verified, unverified, missing, starts, ends, listed)"
                         + " VALUES (?, ?, ?, ?, ?, ?, ?, ?::jsonb, ?::jsonb, ?)",
                 pipeline(),
@@ -176,18 +183,18 @@ record AuditStore(Connection connection, AuditFindingsTable findings) {
                 ends.json(),
                 checkpoint.listed());
         if (checkpoint.complete()) {
-            Sql.execute(connection, THIN.formatted(table("mark")), pipeline(), checkpoint.xid(), pipeline());
+            Sql.execute(connection, THIN.formatted(table(AUDIT_MARK)), pipeline(), checkpoint.xid(), pipeline());
         }
         if (!doubt.isEmpty()) {
             Sql.execute(
                     connection,
-                    "UPDATE " + table("state") + " SET doubt = ?, doubted_at = now() WHERE pipeline = ?",
+                    "UPDATE " + table(AUDIT_STATE) + " SET doubt = ?, doubted_at = now() WHERE pipeline = ?",
                     doubt,
                     pipeline());
         }
     }
 
-    String table(String name) {
-        return Sql.related(findings.home(), "audit_" + name).sql();
+    String table(SupportingTable kind) {
+        return kind.sql(findings.home());
     }
 }

@@ -5,12 +5,15 @@ import io.outboxcdc.pipeline.postgres.AdvisoryLock;
 import io.outboxcdc.pipeline.postgres.Sql;
 import io.outboxcdc.pipeline.postgres.table.AuditFacts;
 import io.outboxcdc.sql.internal.Poolers;
+import io.outboxcdc.sql.internal.task.store.OutboxStore;
 
 import java.sql.Connection;
 import java.sql.SQLException;
 import java.time.OffsetDateTime;
 import java.util.List;
 import java.util.Optional;
+
+import static io.outboxcdc.sql.internal.task.store.SupportingTable.AUDIT_STATE;
 
 /**
  * What a command that runs one round leaves for its next run. A monitor keeps the same in memory.
@@ -34,7 +37,7 @@ record CommandState(AuditStore store, boolean monitored) {
     /** Excludes other commands until the session ends, so that scheduled runs do not pile up during a long comparison. */
     static CommandState open(AuditStore store) throws SQLException {
         Connection connection = store.connection();
-        if (!Sql.exists(connection, Sql.related(store.findings().home(), "audit_state"), "next_mark")) {
+        if (!OutboxStore.probe(connection, store.findings().home(), AUDIT_STATE).has("next_mark")) {
             throw new CannotAuditException("the audit's tables are outdated; run outboxctl schema apply");
         }
         if (!Poolers.adapt(connection)
@@ -45,7 +48,7 @@ record CommandState(AuditStore store, boolean monitored) {
                 store,
                 Sql.isTrue(
                         connection,
-                        MONITORED.formatted(store.table("state")),
+                        MONITORED.formatted(store.table(AUDIT_STATE)),
                         store.pipeline(),
                         AuditFacts.LEFT_TO_COMMAND));
     }
@@ -54,7 +57,7 @@ record CommandState(AuditStore store, boolean monitored) {
     Optional<Mark> load(List<Checkpoint> history) throws SQLException {
         return Sql.first(
                 store.connection(),
-                LOAD.formatted(store.table("state")),
+                LOAD.formatted(store.table(AUDIT_STATE)),
                 row -> new Mark(
                         row.getLong("xid"),
                         row.getObject("taken_at", OffsetDateTime.class).toInstant(),
@@ -67,7 +70,7 @@ record CommandState(AuditStore store, boolean monitored) {
     void save(List<Checkpoint> history, Mark mark) throws SQLException {
         store.write(() -> Sql.execute(
                 store.connection(),
-                SAVE.formatted(store.table("state")),
+                SAVE.formatted(store.table(AUDIT_STATE)),
                 lastXid(history),
                 mark.xid(),
                 mark.time().toString(),

@@ -9,6 +9,7 @@ import io.outboxcdc.pipeline.postgres.Sql;
 import io.outboxcdc.pipeline.postgres.table.AuditFindingsTable;
 import io.outboxcdc.pipeline.postgres.table.AuditReading;
 import io.outboxcdc.sql.TableName;
+import io.outboxcdc.sql.internal.task.store.RowSecurity;
 
 import java.sql.Connection;
 import java.sql.SQLException;
@@ -16,6 +17,7 @@ import java.util.List;
 import java.util.Optional;
 
 import static io.outboxcdc.pipeline.postgres.table.AuditFindingsTable.OPEN;
+import static io.outboxcdc.sql.internal.task.store.SupportingTable.AUDIT_STATE;
 
 /** An operator's view of the missing and unverified events that meet a selection. */
 public final class OpenFindings {
@@ -50,7 +52,7 @@ public final class OpenFindings {
                     + ". Check --jdbc-url and --connector.");
         }
         TableName home = found.get();
-        Optional<String> hidden = AuditReading.hiddenRows(connection, home, AuditReading.TABLES);
+        Optional<String> hidden = AuditReading.hiddenRows(connection, home, RowSecurity.Tables.FOR_FINDINGS);
         if (hidden.isPresent()) {
             throw new OperationException("Cannot read the audit: " + hidden.get());
         }
@@ -74,8 +76,7 @@ public final class OpenFindings {
     public boolean isAudited() throws SQLException {
         return Sql.isTrue(
                 connection,
-                "EXISTS (SELECT FROM "
-                        + Sql.related(table.home(), "audit_state").sql() + " WHERE pipeline = ?)",
+                "EXISTS (SELECT FROM " + AUDIT_STATE.sql(table.home()) + " WHERE pipeline = ?)",
                 pipeline());
     }
 

@@ -6,14 +6,17 @@ import io.outboxcdc.pipeline.postgres.DatabaseAddress;
 import io.outboxcdc.pipeline.postgres.Sql;
 import io.outboxcdc.pipeline.postgres.catalog.CatalogReader;
 import io.outboxcdc.pipeline.postgres.catalog.CatalogTable;
-import io.outboxcdc.sql.TableName;
 import io.outboxcdc.sql.internal.task.RoutingDigest;
 import io.outboxcdc.sql.internal.task.SqlTransactions;
+import io.outboxcdc.sql.internal.task.store.OutboxStore;
+import io.outboxcdc.sql.internal.task.store.StoredTable;
 
 import java.sql.Connection;
 import java.sql.SQLException;
 import java.util.List;
 import java.util.Map;
+
+import static io.outboxcdc.sql.internal.task.store.SupportingTable.AUDIT_STATE;
 
 /**
  * Tells the audit that a connector's transforms or filters change. Debezium's connector class does not report that itself, and
@@ -43,8 +46,8 @@ public final class RoutingChange {
                         connection,
                         "SET TRANSACTION READ WRITE; SET LOCAL synchronous_commit = local; SET LOCAL lock_timeout = '5s'");
                 for (CatalogTable table : tables) {
-                    TableName state = Sql.related(table.id(), "audit_state");
-                    if (Sql.exists(connection, state, "routed_xid")) {
+                    StoredTable state = OutboxStore.probe(connection, table.id(), AUDIT_STATE);
+                    if (state.exists()) {
                         Sql.execute(
                                 connection,
                                 "UPDATE " + state.sql() + " SET routed_xid = NULL WHERE pipeline = ?",

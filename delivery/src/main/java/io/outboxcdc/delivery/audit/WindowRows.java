@@ -9,8 +9,8 @@ import io.outboxcdc.delivery.table.ReplayCount;
 import io.outboxcdc.delivery.table.Transactions;
 import io.outboxcdc.delivery.verify.WindowComparison.Rows;
 import io.outboxcdc.pipeline.postgres.Sql;
-import io.outboxcdc.pipeline.postgres.catalog.CatalogReader;
-import io.outboxcdc.sql.TableName;
+import io.outboxcdc.sql.internal.task.store.OutboxStore;
+import io.outboxcdc.sql.internal.task.store.StoredTable;
 
 import java.sql.Connection;
 import java.sql.SQLException;
@@ -19,6 +19,8 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+
+import static io.outboxcdc.sql.internal.task.store.SupportingTable.PARTITION;
 
 /**
  * Selects the rows that a {@link WindowAudit} compares. They are in three disjoint groups: the window's own rows, older rows of
@@ -94,9 +96,8 @@ record WindowRows(AuditStore store, AuditScope scope, Window window, LogLoss los
 
     /** The detached partitions that this role can read. They matter because a hold can outlast the retention period. */
     private List<String> detachedPartitions(MappedTable outbox) throws SQLException {
-        TableName partitions = Sql.related(outbox.id(), "partition");
-        if (!Sql.exists(store.connection(), partitions, "sealed_lsn")
-                || !new CatalogReader(store.connection()).isReadable(partitions)) {
+        StoredTable partitions = OutboxStore.probe(store.connection(), outbox.id(), PARTITION);
+        if (!partitions.isReadable()) {
             return List.of();
         }
         String[] columns = outbox.comparedColumns().toArray(String[]::new);

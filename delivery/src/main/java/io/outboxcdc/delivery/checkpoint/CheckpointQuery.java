@@ -5,9 +5,10 @@ import io.outboxcdc.delivery.table.Transactions;
 import io.outboxcdc.pipeline.deadletter.DeadLetterJournal;
 import io.outboxcdc.pipeline.model.Shard;
 import io.outboxcdc.pipeline.postgres.Sql;
-import io.outboxcdc.pipeline.postgres.catalog.CatalogReader;
 import io.outboxcdc.pipeline.postgres.table.AuditReading;
 import io.outboxcdc.sql.TableName;
+import io.outboxcdc.sql.internal.task.store.OutboxStore;
+import io.outboxcdc.sql.internal.task.store.StoredTable;
 
 import java.sql.Connection;
 import java.sql.ResultSet;
@@ -17,6 +18,10 @@ import java.util.List;
 import java.util.Optional;
 import java.util.StringJoiner;
 import java.util.UUID;
+
+import static io.outboxcdc.sql.internal.task.store.SupportingTable.AUDIT_MARK;
+import static io.outboxcdc.sql.internal.task.store.SupportingTable.AUDIT_STATE;
+import static io.outboxcdc.sql.internal.task.store.SupportingTable.ORIGIN;
 
 /** Reads a pipeline's rows of {@code outbox_audit_mark}, whose columns {@code sql/57_audit.sql} describes. */
 final class CheckpointQuery {
@@ -56,9 +61,7 @@ final class CheckpointQuery {
         }
         return Sql.list(
                 connection,
-                SELECT.formatted(
-                        Sql.related(home.get(), "audit_mark").sql(),
-                        Sql.related(home.get(), "audit_state").sql()),
+                SELECT.formatted(AUDIT_MARK.sql(home.get()), AUDIT_STATE.sql(home.get())),
                 CheckpointQuery::checkpoint,
                 repairs.toArray(String[]::new),
                 tables.stream().map(table -> table.id().sql()).toArray(String[]::new),
@@ -94,8 +97,8 @@ final class CheckpointQuery {
             if (journal.exists()) {
                 query.add("SELECT xmin FROM " + journal.table().sql() + " WHERE state = 'redriven'");
             }
-            TableName origins = DeadLetterJournal.beside(table.id(), "_origin");
-            if (Sql.exists(connection, origins, "first_xact") && new CatalogReader(connection).isReadable(origins)) {
+            StoredTable origins = OutboxStore.probe(connection, table.id(), ORIGIN);
+            if (origins.isReadable()) {
                 query.add("SELECT xmin FROM " + origins.sql());
             }
         }

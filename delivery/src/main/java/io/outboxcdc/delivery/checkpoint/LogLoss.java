@@ -25,6 +25,8 @@ import java.util.Optional;
 import java.util.Set;
 import java.util.function.Function;
 
+import static io.outboxcdc.sql.internal.task.store.SupportingTable.AUDIT_MARK;
+
 /**
  * The partitions that have lost records which the audit had read, through a deleted topic or a truncated log. It says nothing
  * about other partitions.
@@ -44,7 +46,7 @@ public record LogLoss(LogPositions lost, long since, long until, LogPositions st
         List<Long> newestFirst = Sql.list(
                 connection,
                 "SELECT before_xid FROM (SELECT before_xid, complete, max(before_xid) OVER () AS last FROM "
-                        + Sql.related(home, "audit_mark").sql()
+                        + AUDIT_MARK.sql(home)
                         + " WHERE pipeline = ? AND xmin = written_xid) AS mark WHERE complete OR before_xid = last ORDER BY 1 DESC",
                 row -> row.getLong(1),
                 pipeline);
@@ -76,8 +78,7 @@ public record LogLoss(LogPositions lost, long since, long until, LogPositions st
             Connection connection, TableName home, String pipeline, String column, long xid) throws SQLException {
         return Sql.first(
                         connection,
-                        "SELECT " + column + " FROM "
-                                + Sql.related(home, "audit_mark").sql() + " WHERE pipeline = ? AND before_xid = ?",
+                        "SELECT " + column + " FROM " + AUDIT_MARK.sql(home) + " WHERE pipeline = ? AND before_xid = ?",
                         row -> LogPositions.parse(row.getString(1)),
                         pipeline,
                         xid)

@@ -12,6 +12,9 @@ import java.time.OffsetDateTime;
 import java.util.Optional;
 import java.util.UUID;
 
+import static io.outboxcdc.sql.internal.task.store.SupportingTable.AUDIT_MARK;
+import static io.outboxcdc.sql.internal.task.store.SupportingTable.AUDIT_STATE;
+
 /**
  * Since when the audit knows that the connector routes as it does now.
  *
@@ -30,9 +33,7 @@ record RoutingHistory(Optional<Long> xid, Optional<Instant> time) {
         long oldest = Sql.number(connection, "SELECT pg_snapshot_xmax(pg_current_snapshot())") - Transactions.MAX_AGE;
         return Sql.first(
                         connection,
-                        READ.formatted(
-                                Sql.related(audit.home(), "audit_mark").sql(),
-                                Sql.related(audit.home(), "audit_state").sql()),
+                        READ.formatted(AUDIT_MARK.sql(audit.home()), AUDIT_STATE.sql(audit.home())),
                         row -> new RoutingHistory(
                                 Optional.of(Math.max(row.getLong(1), oldest)),
                                 Optional.ofNullable(row.getObject(2, OffsetDateTime.class))

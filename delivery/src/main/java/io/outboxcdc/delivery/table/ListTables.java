@@ -1,32 +1,33 @@
 package io.outboxcdc.delivery.table;
 
-import io.outboxcdc.pipeline.deadletter.DeadLetterJournal;
 import io.outboxcdc.pipeline.postgres.Sql;
-import io.outboxcdc.pipeline.postgres.catalog.CatalogReader;
 import io.outboxcdc.sql.TableName;
+import io.outboxcdc.sql.internal.task.store.OutboxStore;
+import io.outboxcdc.sql.internal.task.store.StoredTable;
 
 import java.sql.Connection;
 import java.sql.SQLException;
 
+import static io.outboxcdc.sql.internal.task.store.SupportingTable.RECOVERY;
+import static io.outboxcdc.sql.internal.task.store.SupportingTable.RECOVERY_PAGE;
+
 /** The objects of {@code sql/runtime/recovery_list.sql}, which documents their columns. They stand beside a pipeline's first outbox. */
 public record ListTables(TableName outbox) {
-    private static final String PAGES = "_page";
 
     private static final String OWNER = "SELECT relowner::regrole::text FROM pg_class WHERE oid = ?::regclass";
 
     /** The table with one row per list. */
     public TableName lists() {
-        return name("");
+        return outbox.related(RECOVERY);
     }
 
     public TableName pages() {
-        return name(PAGES);
+        return outbox.related(RECOVERY_PAGE);
     }
 
     public boolean exist(Connection connection) throws SQLException {
-        return Sql.exists(connection, lists(), "list_id")
-                && new CatalogReader(connection).isReadable(lists())
-                && Sql.text(connection, OWNER, lists().sql()).equals(owner(connection));
+        StoredTable lists = OutboxStore.probe(connection, outbox, RECOVERY);
+        return lists.isReadable() && lists.ownedLikeOutbox();
     }
 
     /** The owner of the outbox, as an SQL identifier. */
@@ -36,7 +37,6 @@ public record ListTables(TableName outbox) {
 
     /** All suffixes have the same length, so they fit the same stem. */
     public TableName name(String suffix) {
-        String pages = DeadLetterJournal.beside(outbox, "_recovery" + PAGES).table();
-        return new TableName(outbox.schema(), pages.substring(0, pages.length() - PAGES.length()) + suffix);
+        return new TableName(outbox.schema(), lists().table() + suffix);
     }
 }

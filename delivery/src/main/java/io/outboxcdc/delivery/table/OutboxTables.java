@@ -9,6 +9,7 @@ import io.outboxcdc.pipeline.postgres.catalog.CatalogReader;
 import io.outboxcdc.pipeline.postgres.catalog.CatalogTable;
 import io.outboxcdc.sql.TableName;
 import io.outboxcdc.sql.internal.task.Jdbc.RowMapper;
+import io.outboxcdc.sql.internal.task.store.OutboxStore;
 
 import java.sql.Connection;
 import java.sql.SQLException;
@@ -20,6 +21,8 @@ import java.util.Optional;
 import java.util.Set;
 import java.util.TreeSet;
 import java.util.function.Function;
+
+import static io.outboxcdc.sql.internal.task.store.SupportingTable.UPKEEP;
 
 /**
  * Finds the tables that a command works on.
@@ -52,7 +55,7 @@ public record OutboxTables(Optional<Pipeline> connector, List<String> named) {
 
     /** Whether our scripts have installed retention for the table. */
     public static boolean hasMaintenance(Connection connection, TableName table) throws SQLException {
-        return Sql.exists(connection, Sql.related(table, "upkeep"), "retention");
+        return OutboxStore.probe(connection, table, UPKEEP).exists();
     }
 
     public Pipeline pipeline() {

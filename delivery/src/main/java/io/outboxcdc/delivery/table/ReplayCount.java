@@ -1,11 +1,10 @@
 package io.outboxcdc.delivery.table;
 
 import io.outboxcdc.delivery.topic.HeaderText;
-import io.outboxcdc.pipeline.deadletter.DeadLetterJournal;
 import io.outboxcdc.pipeline.model.ColumnRole;
 import io.outboxcdc.pipeline.postgres.Sql;
-import io.outboxcdc.pipeline.postgres.catalog.CatalogReader;
-import io.outboxcdc.sql.TableName;
+import io.outboxcdc.sql.internal.task.store.OutboxStore;
+import io.outboxcdc.sql.internal.task.store.StoredTable;
 import org.apache.kafka.clients.consumer.ConsumerRecord;
 
 import java.sql.Connection;
@@ -13,6 +12,8 @@ import java.sql.SQLException;
 import java.util.List;
 import java.util.Optional;
 import java.util.Set;
+
+import static io.outboxcdc.sql.internal.task.store.SupportingTable.ORIGIN;
 
 /** How often an event was replayed, according to its row or a record. */
 public final class ReplayCount {
@@ -50,10 +51,8 @@ public final class ReplayCount {
      * @param transactions the condition on {@code xmin} for the repairs that matter
      */
     public static String ofRepaired(Connection connection, MappedTable table, String transactions) throws SQLException {
-        TableName origins = DeadLetterJournal.beside(table.id(), "_origin");
-        if (!fits(table)
-                || !Sql.exists(connection, origins, "first_xact")
-                || !new CatalogReader(connection).isReadable(origins)) {
+        StoredTable origins = OutboxStore.probe(connection, table.id(), ORIGIN);
+        if (!fits(table) || !origins.isReadable()) {
             return "0";
         }
         List<String> repairs =
@@ -87,7 +86,7 @@ public final class ReplayCount {
                 connection, "has_column_privilege(?, ?, 'SELECT')", table.id().sql(), headers)) {
             return Optional.of(of(table));
         }
-        String function = Sql.related(table.id(), "replay_count").sql();
+        String function = table.id().related("replay_count").sql();
         return headers.equals("headers")
                         && table.column(ColumnRole.ID).name().equals("id")
                         && table.hasUuids()

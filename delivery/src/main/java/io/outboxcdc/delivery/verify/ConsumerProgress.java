@@ -54,7 +54,7 @@ public record ConsumerProgress(List<String> groups, List<DatabaseAddress> inboxe
         for (DatabaseAddress database : inboxes) {
             try (Connection connection = database.connect()) {
                 for (TableName inbox : ParkedMessages.inboxes(connection)) {
-                    readInbox(connection, Sql.related(inbox, "message"), id, states, notes);
+                    readInbox(connection, inbox.related("message"), id, states, notes);
                 }
             } catch (SQLException e) {
                 notes.accept("Cannot read the inboxes of " + database + ": " + SqlErrors.firstLine(e));

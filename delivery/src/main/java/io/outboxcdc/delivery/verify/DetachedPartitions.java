@@ -11,6 +11,9 @@ import java.time.ZoneOffset;
 import java.util.ArrayList;
 import java.util.List;
 
+import static io.outboxcdc.sql.internal.task.store.SupportingTable.PARTITION;
+import static io.outboxcdc.sql.internal.task.store.SupportingTable.SLOT;
+
 /** Partitions that maintenance detached before their events were delivered. Queries of the outbox do not return their rows. */
 final class DetachedPartitions {
 
@@ -55,13 +58,7 @@ final class DetachedPartitions {
     static String missingGrant(Connection connection, TableName table, String role) throws SQLException {
         String grant = "SELECT format(' GRANT SELECT ON %1$I.%2$I, %1$I.%3$I TO %4$s;', ?, ?, ?, ?)";
         return areHidden(connection, table)
-                ? Sql.text(
-                        connection,
-                        grant,
-                        table.schema(),
-                        Sql.related(table, "partition").table(),
-                        Sql.related(table, "slot").table(),
-                        role)
+                ? Sql.text(connection, grant, table.schema(), PARTITION.nameBeside(table), SLOT.nameBeside(table), role)
                 : "";
     }
 
@@ -78,22 +75,14 @@ final class DetachedPartitions {
     }
 
     private static Listing listing(Connection connection, TableName table) throws SQLException {
-        return Listing.valueOf(Sql.text(
-                connection,
-                LISTING,
-                Sql.related(table, "partition").sql(),
-                Sql.related(table, "slot").sql(),
-                table.sql()));
+        return Listing.valueOf(Sql.text(connection, LISTING, PARTITION.sql(table), SLOT.sql(table), table.sql()));
     }
 
     private static List<String> waiting(Connection connection, TableName table, VerifyOptions options)
             throws SQLException {
         return Sql.texts(
                 connection,
-                WAITING.formatted(
-                        Sql.related(table, "partition").sql(),
-                        Sql.literal(table.schema()),
-                        Sql.related(table, "slot").sql()),
+                WAITING.formatted(PARTITION.sql(table), Sql.literal(table.schema()), SLOT.sql(table)),
                 options.since()
                         .map(time ->
                                 time.minus(RowSelection.LONGEST_TRANSACTION).atOffset(ZoneOffset.UTC))

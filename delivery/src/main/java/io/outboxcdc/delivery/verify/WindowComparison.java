@@ -15,7 +15,7 @@ import io.outboxcdc.pipeline.kafka.RecordText;
 import io.outboxcdc.pipeline.kafka.TopicScanner.Range;
 import io.outboxcdc.pipeline.model.Destination;
 import io.outboxcdc.pipeline.postgres.Sql;
-import io.outboxcdc.sql.internal.task.RowSecurity;
+import io.outboxcdc.sql.internal.task.store.RowSecurity;
 import org.apache.kafka.clients.consumer.ConsumerRecord;
 import org.apache.kafka.common.TopicPartition;
 
@@ -80,9 +80,7 @@ public final class WindowComparison implements AutoCloseable {
         MappedTable table = rows.table();
         tables.add(table);
         // Keep row_security on if a policy shows all rows, because turning it off makes every policy an error.
-        boolean openPolicy = RowSecurity.find(
-                        connection, table.id().schema(), table.id().table(), "", null)
-                .stream()
+        boolean openPolicy = RowSecurity.find(connection, table.id(), RowSecurity.Tables.OUTBOX, null).stream()
                 .anyMatch(found -> !found.hidesRows());
         Sql.execute(connection, "SET LOCAL row_security = " + openPolicy);
         AtomicLong compared = new AtomicLong();

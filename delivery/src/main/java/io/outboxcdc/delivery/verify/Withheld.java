@@ -8,9 +8,10 @@ import io.outboxcdc.pipeline.deadletter.DeadLetter;
 import io.outboxcdc.pipeline.deadletter.DeadLetterJournal;
 import io.outboxcdc.pipeline.postgres.Sql;
 import io.outboxcdc.pipeline.postgres.SqlErrors;
-import io.outboxcdc.pipeline.postgres.catalog.CatalogReader;
 import io.outboxcdc.pipeline.postgres.table.HoldTables;
 import io.outboxcdc.sql.TableName;
+import io.outboxcdc.sql.internal.task.store.OutboxStore;
+import io.outboxcdc.sql.internal.task.store.StoredTable;
 import org.apache.kafka.clients.consumer.ConsumerRecord;
 import org.jspecify.annotations.Nullable;
 
@@ -30,6 +31,9 @@ import java.util.Set;
 import java.util.UUID;
 import java.util.function.Function;
 import java.util.stream.LongStream;
+
+import static io.outboxcdc.sql.internal.task.store.SupportingTable.DEAD_LETTER;
+import static io.outboxcdc.sql.internal.task.store.SupportingTable.KEPT_ROW;
 
 /** What the database says about events that are absent on purpose: holds, discards and redrives. Not thread-safe. */
 final class Withheld {
@@ -66,9 +70,8 @@ final class Withheld {
                         : List.of("SELECT event_id FROM " + holds.waiting(options.slots())
                                 + " AS waiting WHERE reason IS NULL"));
         for (TableName outbox : outboxes) {
-            DeadLetterJournal journal = DeadLetterJournal.of(connection, outbox);
-            if (journal.exists() && new CatalogReader(connection).isReadable(journal.table())) {
-                journals.add(journal);
+            if (OutboxStore.probe(connection, outbox, DEAD_LETTER).isReadable()) {
+                journals.add(new DeadLetterJournal(connection, outbox.related(DEAD_LETTER), true));
             }
         }
     }
@@ -151,8 +154,8 @@ final class Withheld {
                 queries.add("SELECT event_id FROM " + journal.table().sql() + " WHERE state = 'unresolved'"));
         try {
             for (TableName outbox : outboxes) {
-                TableName kept = Sql.related(outbox, "kept_row");
-                if (Sql.exists(connection, kept, "kept_at") && new CatalogReader(connection).isReadable(kept)) {
+                StoredTable kept = OutboxStore.probe(connection, outbox, KEPT_ROW);
+                if (kept.isReadable()) {
                     queries.add("SELECT event_id FROM " + kept.sql());
                 }
             }

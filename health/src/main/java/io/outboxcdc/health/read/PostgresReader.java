@@ -146,8 +146,8 @@ public final class PostgresReader implements AutoCloseable {
                 Sql.execute(open, ServerSql.BEGIN_TO_WRITE);
                 return Sql.isTrue(
                         open,
-                        ServerSql.KEEP_EVENTS.formatted(Sql.related(publications.table(slot), "keep_events")
-                                .sql()),
+                        ServerSql.KEEP_EVENTS.formatted(
+                                publications.table(slot).related("keep_events").sql()),
                         slot.slot(),
                         replay.registered().toString(),
                         replay.movedTo().map(Lsn::toString).orElse(null));

@@ -3,17 +3,21 @@ package io.outboxcdc.health.read;
 import io.outboxcdc.health.state.RelayFacts;
 import io.outboxcdc.pipeline.Reading;
 import io.outboxcdc.pipeline.postgres.Sql;
-import io.outboxcdc.pipeline.postgres.catalog.CatalogReader;
 import io.outboxcdc.sql.TableName;
 import io.outboxcdc.sql.internal.task.Jdbc.RowMapper;
+import io.outboxcdc.sql.internal.task.store.OutboxStore;
+import io.outboxcdc.sql.internal.task.store.StoredTable;
 
 import java.sql.Connection;
 import java.sql.SQLException;
 import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.List;
-import java.util.Map;
 import java.util.Optional;
+
+import static io.outboxcdc.sql.internal.task.store.SupportingTable.RELAY;
+import static io.outboxcdc.sql.internal.task.store.SupportingTable.RELAY_TOPIC;
+import static io.outboxcdc.sql.internal.task.store.SupportingTable.SHARD;
 
 /** Reads the polling relay's backlog, where {@code sql/65_polling.sql} was applied. */
 record RelayReading(Connection connection, SuffixSearch search) {
@@ -25,19 +29,20 @@ record RelayReading(Connection connection, SuffixSearch search) {
      */
     Optional<Reading<RelayFacts>> read(List<TableName> own) {
         try {
-            List<Map.Entry<TableName, Boolean>> tables = Sql.list(
-                    connection,
-                    ServerSql.RELAY_TABLES,
-                    row -> Map.entry(new TableName(row.getString(1), row.getString(2)), row.getBoolean(3)),
-                    (Object) search.names(connection, "_shard"));
             List<RelayFacts> relays = new ArrayList<>();
-            for (Map.Entry<TableName, Boolean> table : tables) {
-                if (table.getValue()) {
-                    relays.add(read(table.getKey()));
-                } else if (relays.isEmpty() && (own.isEmpty() || own.contains(table.getKey()))) {
-                    return Optional.of(Reading.unknown(
-                            "the monitor's user may not read the relay's tables; apply sql/65_polling.sql"));
+            boolean ownIsUnreadable = false;
+            for (StoredTable instances : search.tables(connection, RELAY)) {
+                TableName outbox = instances.outbox(TableName::new);
+                OutboxStore store = OutboxStore.open(connection, outbox);
+                if (store.canRead(SHARD, RELAY)) {
+                    relays.add(read(outbox, store));
+                } else if (store.table(SHARD).exists()) {
+                    ownIsUnreadable |= own.isEmpty() || own.contains(outbox);
                 }
+            }
+            if (relays.isEmpty() && ownIsUnreadable) {
+                return Optional.of(Reading.unknown(
+                        "the monitor's user may not read the relay's tables; apply sql/65_polling.sql"));
             }
             return relays.stream()
                     .max(Comparator.comparing(
@@ -49,12 +54,10 @@ record RelayReading(Connection connection, SuffixSearch search) {
         }
     }
 
-    private RelayFacts read(TableName table) throws SQLException {
-        int shards = (int) Sql.number(
-                connection,
-                "SELECT count(*) FROM " + Sql.related(table, "shard").sql());
-        TableName topics = Sql.related(table, "relay_topic");
-        List<String> lost = new CatalogReader(connection).isReadable(topics)
+    private RelayFacts read(TableName table, OutboxStore store) throws SQLException {
+        int shards = (int) Sql.number(connection, "SELECT count(*) FROM " + SHARD.sql(table));
+        StoredTable topics = store.table(RELAY_TOPIC);
+        List<String> lost = topics.isReadable()
                 ? Sql.texts(
                         connection,
                         "SELECT DISTINCT topic FROM " + topics.sql() + " WHERE lost_at IS NOT NULL ORDER BY 1")

@@ -6,6 +6,8 @@ import io.outboxcdc.pipeline.postgres.catalog.ReplicationSlot;
 import io.outboxcdc.pipeline.postgres.slot.InactiveSlots;
 import io.outboxcdc.sql.TableName;
 
+import static io.outboxcdc.sql.internal.task.store.SupportingTable.RELAY;
+
 /**
  * The monitor's SQL, for PostgreSQL 14 to 18. A role with {@code pg_monitor} may run all of them; none takes a lock that a
  * writer could wait for.
@@ -126,16 +128,6 @@ final class ServerSql {
 
     static final String MAKE_AHEAD = "SELECT extract(epoch FROM make_ahead) FROM %s";
 
-    /** The outboxes that have the polling relay's tables, and whether those may be read. */
-    static final String RELAY_TABLES = """
-            SELECT n.nspname, left(s.relname, -length('_shard')), has_schema_privilege(n.oid, 'USAGE')
-                AND has_table_privilege(s.oid, 'SELECT') AND has_table_privilege(r.oid, 'SELECT') AS readable
-            FROM pg_class s JOIN pg_namespace n ON n.oid = s.relnamespace
-            JOIN pg_class r ON r.relnamespace = n.oid AND r.relname = (left(s.relname, -length('_shard')) || '_relay')::name
-            JOIN pg_attribute a ON a.attrelid = r.oid AND a.attname = 'alive_until'
-            WHERE s.relname = ANY (?::name[]) ORDER BY readable DESC, 1, 2
-            """;
-
     /**
      * Emits a heartbeat message. It is transactional, because the commit flushes the message, and the walsender reads only
      * flushed WAL. The commit waits for no standby, which could be the idle connector itself.
@@ -221,9 +213,9 @@ final class ServerSql {
                         ORDER BY seq LIMIT 1000) AS first) AS w
                 """.formatted(
                         shards,
-                        Sql.literal(Sql.related(outbox, "unpublished").sql()),
-                        Sql.related(outbox, "relay").sql(),
+                        Sql.literal(outbox.related("unpublished").sql()),
+                        RELAY.sql(outbox),
                         outbox.sql(),
-                        Sql.related(outbox, "shard_of").sql());
+                        outbox.related("shard_of").sql());
     }
 }

@@ -2,6 +2,9 @@ package io.outboxcdc.health.read;
 
 import io.outboxcdc.pipeline.postgres.Sql;
 import io.outboxcdc.sql.TableName;
+import io.outboxcdc.sql.internal.task.store.OutboxStore;
+import io.outboxcdc.sql.internal.task.store.StoredTable;
+import io.outboxcdc.sql.internal.task.store.SupportingTable;
 import org.jspecify.annotations.Nullable;
 
 import java.sql.Connection;
@@ -11,6 +14,10 @@ import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Set;
 import java.util.stream.Stream;
+
+import static io.outboxcdc.sql.internal.task.store.SupportingTable.RELAY;
+import static io.outboxcdc.sql.internal.task.store.SupportingTable.SLOT;
+import static io.outboxcdc.sql.internal.task.store.SupportingTable.WAITING;
 
 /**
  * Finds an outbox's supporting tables by the end of their names, which no index of the catalog covers. It remembers its results,
@@ -24,27 +31,29 @@ final class SuffixSearch {
     /** The OID is a literal, because a generic plan would scan the catalog. */
     private static final String NEWER = """
             SELECT nspname, relname FROM pg_class c JOIN pg_namespace n ON n.oid = relnamespace
-            WHERE c.oid > '%d'::oid AND relkind IN ('r', 'v') AND relname ~ '._(slot|shard|waiting)$'""";
+            WHERE c.oid > '%d'::oid AND relkind IN ('r', 'v') AND relname ~ '.(%s|%s|%s)$'""";
 
     private final Set<TableName> found = new LinkedHashSet<>();
     private @Nullable Connection searchedOn;
     private long fullSearchNanos;
     private long highestOid;
 
-    /** The names of the relations with this suffix. Some may have been dropped, or be unrelated to an outbox. */
-    String[] names(Connection connection, String suffix) throws SQLException {
-        return search(connection, suffix).map(TableName::table).distinct().toArray(String[]::new);
+    /** The tables of this kind that still exist. It must be the slot registry, the relay's instances, or the view of the holds. */
+    List<StoredTable> tables(Connection connection, SupportingTable kind) throws SQLException {
+        List<String> names =
+                search(connection, kind).map(TableName::table).distinct().toList();
+        return names.isEmpty() ? List.of() : OutboxStore.search(connection, kind, names);
     }
 
-    /** The outboxes that those relations would belong to. */
-    List<TableName> outboxes(Connection connection, String suffix) throws SQLException {
-        return search(connection, suffix)
+    /** The outboxes that the relations with this suffix would belong to. Some may have been dropped, or be unrelated to an outbox. */
+    List<TableName> outboxes(Connection connection, SupportingTable kind) throws SQLException {
+        return search(connection, kind)
                 .map(table -> new TableName(
-                        table.schema(), table.table().substring(0, table.table().lastIndexOf(suffix))))
+                        table.schema(), table.table().substring(0, table.table().lastIndexOf(kind.suffix()))))
                 .toList();
     }
 
-    private Stream<TableName> search(Connection connection, String suffix) throws SQLException {
+    private Stream<TableName> search(Connection connection, SupportingTable kind) throws SQLException {
         // A new connection may lead to another server.
         if (!connection.equals(searchedOn) || System.nanoTime() - fullSearchNanos > FULL_SEARCH_INTERVAL.toNanos()) {
             searchedOn = connection;
@@ -55,9 +64,11 @@ final class SuffixSearch {
         long highest = Sql.number(connection, "SELECT max(oid) FROM pg_class");
         if (highest > highestOid) {
             found.addAll(Sql.list(
-                    connection, NEWER.formatted(highestOid), row -> new TableName(row.getString(1), row.getString(2))));
+                    connection,
+                    NEWER.formatted(highestOid, SLOT.suffix(), RELAY.suffix(), WAITING.suffix()),
+                    row -> new TableName(row.getString(1), row.getString(2))));
         }
         highestOid = highest;
-        return found.stream().filter(table -> table.table().endsWith(suffix));
+        return found.stream().filter(table -> table.table().endsWith(kind.suffix()));
     }
 }

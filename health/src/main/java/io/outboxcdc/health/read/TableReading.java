@@ -4,9 +4,10 @@ import io.outboxcdc.health.state.InsertCount;
 import io.outboxcdc.health.state.OutboxFacts;
 import io.outboxcdc.health.state.OutboxFacts.Partition;
 import io.outboxcdc.pipeline.postgres.Sql;
-import io.outboxcdc.pipeline.postgres.catalog.CatalogReader;
 import io.outboxcdc.pipeline.postgres.table.TableFindings;
 import io.outboxcdc.sql.TableName;
+import io.outboxcdc.sql.internal.task.store.OutboxStore;
+import io.outboxcdc.sql.internal.task.store.StoredTable;
 
 import java.sql.Connection;
 import java.sql.ResultSet;
@@ -17,6 +18,9 @@ import java.util.Comparator;
 import java.util.List;
 import java.util.Optional;
 import java.util.OptionalDouble;
+
+import static io.outboxcdc.sql.internal.task.store.SupportingTable.SERVER_OFFSET;
+import static io.outboxcdc.sql.internal.task.store.SupportingTable.UPKEEP;
 
 /** Reads the size, partitions and findings of a slot's outboxes. */
 record TableReading(Connection connection, String slot) {
@@ -57,7 +61,7 @@ record TableReading(Connection connection, String slot) {
     }
 
     static boolean hasServerOffsets(Connection connection, TableName outbox) throws SQLException {
-        return Sql.exists(connection, Sql.related(outbox, "server_offset"), "offset_val");
+        return OutboxStore.probe(connection, outbox, SERVER_OFFSET).exists();
     }
 
     private OutboxFacts read(TableName table) throws SQLException {
@@ -73,7 +77,7 @@ record TableReading(Connection connection, String slot) {
                 relations.stream().mapToLong(Relation::bytes).sum(),
                 partitions,
                 ahead.map(OptionalDouble::of).orElse(OptionalDouble.empty()),
-                ahead.isEmpty() ? MAKE_AHEAD_SECONDS : makeAhead(Sql.related(table, "upkeep")),
+                ahead.isEmpty() ? MAKE_AHEAD_SECONDS : makeAhead(OutboxStore.probe(connection, table, UPKEEP)),
                 Optional.empty(),
                 TableFindings.read(connection, table, slot),
                 hasServerOffsets(connection, table));
@@ -86,8 +90,8 @@ record TableReading(Connection connection, String slot) {
         return new Relation(partition, row.getLong("rows"), row.getLong("bytes"));
     }
 
-    private double makeAhead(TableName upkeep) throws SQLException {
-        return new CatalogReader(connection).isReadable(upkeep)
+    private double makeAhead(StoredTable upkeep) throws SQLException {
+        return upkeep.isReadable()
                 ? Sql.first(connection, ServerSql.MAKE_AHEAD.formatted(upkeep.sql()), row -> row.getDouble(1))
                         .orElse(MAKE_AHEAD_SECONDS)
                 : MAKE_AHEAD_SECONDS;

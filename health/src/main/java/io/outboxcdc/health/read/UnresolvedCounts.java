@@ -20,6 +20,7 @@ import io.outboxcdc.pipeline.postgres.table.HoldTables;
 import io.outboxcdc.pipeline.postgres.table.ParkedMessages;
 import io.outboxcdc.service.Daemons;
 import io.outboxcdc.sql.TableName;
+import io.outboxcdc.sql.internal.task.store.OutboxStore;
 import org.apache.kafka.common.KafkaException;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -44,6 +45,11 @@ import java.util.concurrent.Future;
 import java.util.function.Function;
 import java.util.stream.Collectors;
 
+import static io.outboxcdc.sql.internal.task.store.SupportingTable.KEPT_ROW;
+import static io.outboxcdc.sql.internal.task.store.SupportingTable.RELAY;
+import static io.outboxcdc.sql.internal.task.store.SupportingTable.SLOT;
+import static io.outboxcdc.sql.internal.task.store.SupportingTable.WAITING;
+
 /**
  * Counts one database's unresolved dead letters, held aggregates and parked inbox messages. It has its own thread and connection, because a flood of
  * letters must not delay a sample. A count that cannot be read keeps its last value.
@@ -51,10 +57,6 @@ import java.util.stream.Collectors;
 public final class UnresolvedCounts implements AutoCloseable {
 
     private static final Logger LOG = LoggerFactory.getLogger(UnresolvedCounts.class);
-
-    private static final String OUTBOX_SCHEMAS = """
-            SELECT nspname FROM pg_class c JOIN pg_namespace n ON n.oid = relnamespace JOIN pg_attribute ON attrelid = c.oid
-            WHERE relname = ANY (?::name[]) AND attname = 'registered_lsn'""";
 
     private volatile DatabaseTarget database;
     private final Function<ExpectedSlot, Map<String, String>> kafka;
@@ -176,7 +178,9 @@ public final class UnresolvedCounts implements AutoCloseable {
         parkedByPipeline.put(
                 database.name(), logged("parked messages", messages.flatMap(found -> ParkedCount.of(found, Set.of()))));
         List<String> schemas = connection
-                .attempt(open -> Sql.texts(open, OUTBOX_SCHEMAS, (Object) search.names(open, "_slot")))
+                .attempt(open -> search.tables(open, SLOT).stream()
+                        .map(registry -> registry.outbox().schema())
+                        .toList())
                 .value()
                 .orElse(List.of());
         for (ExpectedSlot slot : database.slots()) {
@@ -218,7 +222,7 @@ public final class UnresolvedCounts implements AutoCloseable {
         if (!usesServer.value().orElse(false)) {
             return false;
         }
-        String query = "SELECT count(*) FROM " + Sql.related(outbox, "kept_row").sql();
+        String query = "SELECT count(*) FROM " + KEPT_ROW.sql(outbox);
         Reading<Long> count = connection.attempt(open -> Sql.number(open, query));
         count.value().ifPresent(rows -> letters.put(slot.slot(), Map.of("UNKNOWN", rows)));
         lettersByPipeline.put(slot.key(), logged("dead letters of slot " + slot.slot(), count));
@@ -230,10 +234,10 @@ public final class UnresolvedCounts implements AutoCloseable {
         Reading<Optional<Long>> count = connection.attempt(open -> {
             CatalogReader catalog = new CatalogReader(open);
             List<Long> counts = new ArrayList<>();
-            for (TableName outbox : search.outboxes(open, "_shard")) {
-                TableName kept = Sql.related(outbox, "kept_row");
-                if (catalog.isOfRelay(outbox) && catalog.isReadable(kept)) {
-                    counts.add(Sql.number(open, "SELECT count(*) FROM " + kept.sql()));
+            for (TableName outbox : search.outboxes(open, RELAY)) {
+                if (catalog.isOfRelay(outbox)
+                        && OutboxStore.probe(open, outbox, KEPT_ROW).isReadable()) {
+                    counts.add(Sql.number(open, "SELECT count(*) FROM " + KEPT_ROW.sql(outbox)));
                 }
             }
             return counts.stream().reduce(Long::sum);
@@ -253,7 +257,7 @@ public final class UnresolvedCounts implements AutoCloseable {
             putHeld(
                     database.name(),
                     "",
-                    connection.attempt(open -> HoldTables.of(open, search.outboxes(open, "_waiting"), false)
+                    connection.attempt(open -> HoldTables.of(open, search.outboxes(open, WAITING), false)
                             .count(open, List.of())));
         }
         for (ExpectedSlot slot : database.slots()) {

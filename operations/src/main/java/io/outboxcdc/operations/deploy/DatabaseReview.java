@@ -17,7 +17,6 @@ import io.outboxcdc.pipeline.postgres.catalog.CatalogTable;
 import io.outboxcdc.pipeline.postgres.catalog.ReplicationSlot;
 import io.outboxcdc.pipeline.postgres.slot.SlotHarms;
 import io.outboxcdc.pipeline.postgres.table.TableFindings;
-import io.outboxcdc.sql.TableName;
 import io.outboxcdc.sql.internal.task.ConnectorOffset;
 import io.outboxcdc.sql.internal.task.Lsn;
 import io.outboxcdc.sql.internal.task.SqlTransactions;
@@ -105,12 +104,9 @@ final class DatabaseReview {
 
     /** The slot of an outbox that has no registry of its own may be registered in {@code public.outbox_slot}. */
     private SlotDatabase slotDatabase(Connection connection) throws SQLException {
-        CatalogReader catalog = new CatalogReader(connection);
-        for (CatalogTable table : catalog.outboxTables(Pipeline.of(settings))) {
-            TableName id = table.id();
-            if (catalog.table(new TableName(id.schema(), id.table() + "_slot"), "")
-                    .isPresent()) {
-                return new SlotDatabase(connection, slot, List.of(id));
+        for (CatalogTable table : new CatalogReader(connection).outboxTables(Pipeline.of(settings))) {
+            if (table.hasRegistry()) {
+                return new SlotDatabase(connection, slot, List.of(table.id()));
             }
         }
         return new SlotDatabase(connection, slot);

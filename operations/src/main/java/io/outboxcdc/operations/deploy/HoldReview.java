@@ -14,6 +14,8 @@ import java.sql.SQLException;
 import java.util.List;
 import java.util.Optional;
 
+import static io.outboxcdc.sql.internal.task.store.SupportingTable.HELD;
+
 /** Says beforehand that a task would fail at an invalid event because it cannot hold, or would abandon the events that it holds. */
 record HoldReview(Pipeline pipeline) {
 
@@ -48,7 +50,7 @@ record HoldReview(Pipeline pipeline) {
             return abandoned(connection, outboxes);
         }
         for (TableName outbox : outboxes) {
-            TableName held = Sql.related(outbox, "held");
+            TableName held = outbox.related(HELD);
             if (Sql.hasRows(connection, WRITABLE, pipeline.role().orElse(""), held.schema(), held.table())) {
                 return Optional.empty();
             }

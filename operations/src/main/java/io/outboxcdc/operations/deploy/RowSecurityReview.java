@@ -1,11 +1,11 @@
 package io.outboxcdc.operations.deploy;
 
 import io.outboxcdc.pipeline.check.finding.Finding;
-import io.outboxcdc.pipeline.postgres.Sql;
 import io.outboxcdc.pipeline.postgres.catalog.Catalog;
 import io.outboxcdc.pipeline.postgres.catalog.CatalogTable;
 import io.outboxcdc.sql.TableName;
-import io.outboxcdc.sql.internal.task.RowSecurity;
+import io.outboxcdc.sql.internal.task.store.OutboxStore;
+import io.outboxcdc.sql.internal.task.store.RowSecurity;
 
 import java.sql.Connection;
 import java.sql.SQLException;
@@ -13,22 +13,19 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.stream.Stream;
 
+import static io.outboxcdc.sql.internal.task.store.SupportingTable.SHARD;
+
 /** Reports row-level security that affects the pipeline's own roles. It does not affect the WAL, so it never blocks a deployment. */
 final class RowSecurityReview {
-
-    private static final String TABLES = String.join(
-            "|", RowSecurity.RELAY_TABLES, RowSecurity.HOLD_TABLES, "_slot|_slot_log|_upkeep|_partition|_dead_letter");
-
-    private static final String RELAY_OUTBOXES = """
-            SELECT nspname, o.relname FROM pg_class o JOIN pg_namespace n ON n.oid = o.relnamespace
-            JOIN pg_class s ON (s.relnamespace, s.relname) = (n.oid, (o.relname || '_shard')::name)""";
 
     private RowSecurityReview() {}
 
     /** Checks the catalog's outboxes or, if it has none, those of the polling relay. */
     static List<Finding> findings(Connection connection, Catalog catalog) throws SQLException {
         List<TableName> outboxes = catalog.tables().isEmpty()
-                ? Sql.list(connection, RELAY_OUTBOXES, row -> new TableName(row.getString(1), row.getString(2)))
+                ? OutboxStore.search(connection, SHARD).stream()
+                        .map(shards -> shards.outbox(TableName::new))
+                        .toList()
                 : catalog.tables().stream().map(CatalogTable::id).toList();
         List<Finding> findings = new ArrayList<>();
         for (TableName outbox : outboxes) {
@@ -47,7 +44,7 @@ final class RowSecurityReview {
     }
 
     private static Stream<RowSecurity> find(Connection connection, TableName outbox, String roles) throws SQLException {
-        return RowSecurity.find(connection, outbox.schema(), outbox.table(), TABLES, "(^|_)outbox_(" + roles + ")$")
+        return RowSecurity.find(connection, outbox, RowSecurity.Tables.FOR_PIPELINE, "(^|_)outbox_(" + roles + ")$")
                 .stream();
     }
 

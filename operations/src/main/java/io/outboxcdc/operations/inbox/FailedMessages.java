@@ -73,7 +73,7 @@ public final class FailedMessages {
             List<String> ids,
             boolean includeRetrying) {
         this.connection = connection;
-        this.table = Sql.related(inbox, "message").sql();
+        this.table = inbox.related("message").sql();
         this.condition = (includeRetrying ? "(state = 'parked' OR attempts > 0)" : "state = 'parked'")
                 + (consumer == null ? "" : " AND consumer = " + Sql.literal(consumer))
                 + (ids.isEmpty() ? "" : " AND message_id" + Sql.isAnyOf(ids, "text"));

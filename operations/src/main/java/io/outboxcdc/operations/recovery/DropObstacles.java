@@ -49,9 +49,9 @@ record DropObstacles(Connection connection, String slot) {
                 obstacles.add("the cleanup of " + table.id().unquoted() + " would not wait for the replay");
             }
             // The remembered settings can be older than the application's first table-free event.
-            String emit = Sql.related(table.id(), "emit").sql();
+            String emit = table.id().related("emit").sql();
             if (Sql.isTrue(connection, "SELECT to_regproc(?) IS NOT NULL", emit)) {
-                obstacles.add("the events of " + Sql.related(table.id(), "emit").unquoted() + " exist only in the WAL");
+                obstacles.add("the events of " + table.id().related("emit").unquoted() + " exist only in the WAL");
             }
         }
         if (!obstacles.isEmpty()) {

@@ -3,13 +3,18 @@ package io.outboxcdc.operations.recovery;
 import com.fasterxml.jackson.databind.ObjectMapper;
 import io.outboxcdc.pipeline.model.Pipeline;
 import io.outboxcdc.pipeline.postgres.Sql;
+import io.outboxcdc.sql.internal.task.store.OutboxStore;
+import io.outboxcdc.sql.internal.task.store.StoredTable;
 
 import java.sql.Connection;
 import java.sql.SQLException;
+import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.TreeMap;
 import java.util.regex.Pattern;
+
+import static io.outboxcdc.sql.internal.task.store.SupportingTable.SLOT;
 
 /**
  * The settings of a slot's connector, kept in {@code outbox_slot} for the time when Kafka Connect cannot be asked. Only those that
@@ -23,13 +28,6 @@ record RememberedConnector(Connection connection, String slot) {
             | snapshot\\.mode | .*clude\\.list | skipped\\.operations | signal\\.data\\.collection | recovery\\..*
             | heartbeat\\.(interval\\.ms|action\\.query) | lsn\\.flush\\.mode | offset\\.mismatch\\.strategy
             | transforms | transforms\\..*\\.(type|predicate|negate) | predicates | predicates\\..*\\.(type|pattern|name)""", Pattern.COMMENTS);
-
-    /** The outbox's name is among the settings, so its registry is found by its columns. Another owner's table could run that role's code. */
-    private static final String REGISTRIES = """
-            SELECT c.oid::regclass::text FROM pg_class c JOIN pg_attribute ON attrelid = c.oid AND attname = 'connector_settings'
-            WHERE relkind = 'r' AND relname LIKE '%\\_slot' AND pg_has_role(relowner, 'USAGE') AND has_schema_privilege(relnamespace, 'USAGE')
-                AND EXISTS (SELECT FROM pg_attribute WHERE attrelid = c.oid AND attname = 'registered_lsn')
-            ORDER BY 1""";
 
     private static final String STORE =
             "UPDATE %s SET connector_settings = ?::jsonb WHERE slot_name = ? AND connector_settings IS DISTINCT FROM ?::jsonb";
@@ -52,13 +50,13 @@ record RememberedConnector(Connection connection, String slot) {
 
     void store(Map<String, String> settings) throws SQLException {
         String json = new ObjectMapper().valueToTree(settings).toString();
-        for (String registry : Sql.texts(connection, REGISTRIES)) {
+        for (String registry : registries()) {
             Sql.execute(connection, STORE.formatted(registry), json, slot, json);
         }
     }
 
     Optional<Pipeline> read() throws SQLException {
-        for (String registry : Sql.texts(connection, REGISTRIES)) {
+        for (String registry : registries()) {
             Map<String, String> settings = new TreeMap<>();
             Sql.forEach(
                     connection,
@@ -74,11 +72,20 @@ record RememberedConnector(Connection connection, String slot) {
 
     /** Whether this connector's task has left its receipt here, and so reads this database and no copy of it. */
     boolean isReader() throws SQLException {
-        for (String registry : Sql.texts(connection, REGISTRIES)) {
+        for (String registry : registries()) {
             if (Sql.hasRows(connection, IS_READER.formatted(registry), slot)) {
                 return true;
             }
         }
         return false;
+    }
+
+    /** The outbox's name is among the settings, so every registry is searched. Another owner's table could run that role's code. */
+    private List<String> registries() throws SQLException {
+        return OutboxStore.search(connection, SLOT).stream()
+                .filter(registry ->
+                        registry.ownedBySession() && registry.allows("USAGE") && registry.has("connector_settings"))
+                .map(StoredTable::sql)
+                .toList();
     }
 }

@@ -6,14 +6,16 @@ import io.outboxcdc.operations.replay.InsertOrder;
 import io.outboxcdc.operations.replay.ReplayQueue;
 import io.outboxcdc.pipeline.check.finding.Finding;
 import io.outboxcdc.pipeline.postgres.Sql;
-import io.outboxcdc.pipeline.postgres.catalog.CatalogReader;
-import io.outboxcdc.sql.TableName;
 import io.outboxcdc.sql.internal.task.RecoveryOption;
+import io.outboxcdc.sql.internal.task.store.OutboxStore;
+import io.outboxcdc.sql.internal.task.store.StoredTable;
 
 import java.sql.Connection;
 import java.sql.SQLException;
 import java.util.ArrayList;
 import java.util.List;
+
+import static io.outboxcdc.sql.internal.task.store.SupportingTable.SCHEMA_VERSION;
 
 /** Whether a pipeline's replays follow commit order. That needs commit timestamps, or the user's statement that writers lock. */
 public record ReplayOrder(Connection connection, OutboxTables outbox) {
@@ -77,9 +79,8 @@ public record ReplayOrder(Connection connection, OutboxTables outbox) {
             return true;
         }
         for (MappedTable table : outbox.selectedIfAny(connection)) {
-            TableName record = Sql.related(table.id(), "schema_version");
-            if (new CatalogReader(connection).isReadable(record)
-                    && Sql.isTrue(connection, STATED.formatted(record.sql()))) {
+            StoredTable record = OutboxStore.probe(connection, table.id(), SCHEMA_VERSION);
+            if (record.isReadable() && Sql.isTrue(connection, STATED.formatted(record.sql()))) {
                 return true;
             }
         }

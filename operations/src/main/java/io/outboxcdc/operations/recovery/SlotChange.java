@@ -25,6 +25,7 @@ import io.outboxcdc.pipeline.postgres.Sql;
 import io.outboxcdc.pipeline.postgres.SqlErrors;
 import io.outboxcdc.pipeline.postgres.catalog.ReplicationSlot;
 import io.outboxcdc.sql.TableName;
+import io.outboxcdc.sql.internal.task.store.OutboxStore;
 
 import java.sql.Connection;
 import java.sql.SQLException;
@@ -35,6 +36,8 @@ import java.util.Optional;
 import java.util.function.Consumer;
 import java.util.function.Function;
 import java.util.function.Supplier;
+
+import static io.outboxcdc.sql.internal.task.store.SupportingTable.SERVER_OFFSET;
 
 /**
  * Applies an operation to a slot while watching its connector, which an operator such as Strimzi can resume at any moment.
@@ -152,7 +155,7 @@ public record SlotChange(
     /** Whether Debezium Server reads the slot, so that advice about Kafka does not apply. */
     public boolean usesDebeziumServer() throws SQLException {
         for (TableName outbox : outboxes()) {
-            if (Sql.exists(connection, Sql.related(outbox, "server_offset"), "offset_val")) {
+            if (OutboxStore.probe(connection, outbox, SERVER_OFFSET).exists()) {
                 return true;
             }
         }

@@ -12,6 +12,9 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 
+import static io.outboxcdc.sql.internal.task.store.SupportingTable.HELD;
+import static io.outboxcdc.sql.internal.task.store.SupportingTable.HOLD_READER;
+
 /** A starting task uses its offset to finalize its latest hold changes (steps). A recovery replaces that offset, so it does the same first. */
 final class StoredHoldSteps {
     /**
@@ -39,8 +42,7 @@ final class StoredHoldSteps {
         }
         try (Connection connection = target.address().connect()) {
             for (TableName outbox : tables(connection, target).outboxes()) {
-                String intact =
-                        INTACT.formatted(Sql.related(outbox, "hold_reader").sql());
+                String intact = INTACT.formatted(HOLD_READER.sql(outbox));
                 if (Sql.hasRows(connection, intact, target.slot(), position.version(), position.step())) {
                     return false;
                 }
@@ -72,9 +74,7 @@ final class StoredHoldSteps {
             for (TableName outbox : HoldTables.of(connection, outboxes, false).outboxes()) {
                 Sql.execute(
                         connection,
-                        COMMIT.formatted(
-                                Sql.related(outbox, "hold_reader").sql(),
-                                Sql.related(outbox, "held").sql()),
+                        COMMIT.formatted(HOLD_READER.sql(outbox), HELD.sql(outbox)),
                         position.get().step(),
                         position.get().version(),
                         target.slot());

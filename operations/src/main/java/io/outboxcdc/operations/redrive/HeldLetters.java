@@ -9,6 +9,10 @@ import java.util.Set;
 import java.util.TreeSet;
 import java.util.stream.Collectors;
 
+import static io.outboxcdc.sql.internal.task.store.SupportingTable.HOLD_DECISION;
+import static io.outboxcdc.sql.internal.task.store.SupportingTable.HOLD_READER;
+import static io.outboxcdc.sql.internal.task.store.SupportingTable.WAITING;
+
 /**
  * The dead letters that hold their aggregate. The connector or relay recognizes a redrive by its id and key, and must be told of
  * any other resolution.
@@ -56,8 +60,7 @@ record HeldLetters(LetterSource source, HoldTables holds) {
     /** A condition on {@code plan}: the later events of the corrected aggregate wait for this one. */
     String holdsItsAggregate() {
         return holds.outboxes().stream()
-                .map(outbox ->
-                        " OR " + HOLDS.formatted(Sql.related(outbox, "waiting").sql()))
+                .map(outbox -> " OR " + HOLDS.formatted(WAITING.sql(outbox)))
                 .collect(Collectors.joining("", "false", ""));
     }
 
@@ -68,11 +71,7 @@ record HeldLetters(LetterSource source, HoldTables holds) {
     Set<String> holdingSlots() throws SQLException {
         Set<String> slots = new TreeSet<>();
         for (TableName outbox : holds.outboxes()) {
-            Sql.texts(
-                            source.connection(),
-                            HOLDING_SLOTS.formatted(
-                                    Sql.related(outbox, "hold_reader").sql(),
-                                    Sql.related(outbox, "waiting").sql()))
+            Sql.texts(source.connection(), HOLDING_SLOTS.formatted(HOLD_READER.sql(outbox), WAITING.sql(outbox)))
                     .forEach(slots::add);
         }
         return slots;
@@ -81,12 +80,12 @@ record HeldLetters(LetterSource source, HoldTables holds) {
     /** Tells the publishers that these dead letters are resolved. {@code events} is a query for {@code (target, event)}. */
     void resolve(String state, String events) throws SQLException {
         for (TableName outbox : holds.outboxes()) {
-            String waiting = Sql.related(outbox, "waiting").sql();
+            String waiting = WAITING.sql(outbox);
             String decided = state.equals("redriven")
                     ? CHANGED.formatted(waiting, events)
                     : "SELECT *, NULL::text FROM (" + events + ") AS resolved";
             source.execute(DECIDE.formatted(
-                    Sql.related(outbox, "hold_decision").sql(),
+                    HOLD_DECISION.sql(outbox),
                     decided,
                     source.outbox().pipeline().mayHold(),
                     waiting));

@@ -53,7 +53,7 @@ final class JournalTable {
     static void shareIds(LetterSource source, TableName outbox, TableName journal) throws SQLException {
         Object[] values = {
             journal.sql(),
-            Sql.related(outbox, "keep_rows").sql() + "(text[])",
+            outbox.related("keep_rows").sql() + "(text[])",
             source.outbox().pipeline().settings().text("database.user").orElse(""),
             source.outbox().pipeline().slot().orElse("")
         };

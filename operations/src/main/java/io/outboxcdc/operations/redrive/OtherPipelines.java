@@ -4,12 +4,17 @@ import io.outboxcdc.pipeline.model.Pipeline;
 import io.outboxcdc.pipeline.model.Shard;
 import io.outboxcdc.pipeline.postgres.Sql;
 import io.outboxcdc.sql.TableName;
+import io.outboxcdc.sql.internal.task.store.OutboxStore;
+import io.outboxcdc.sql.internal.task.store.StoredTable;
 
 import java.sql.SQLException;
 import java.util.List;
 import java.util.Optional;
 import java.util.Set;
 import java.util.TreeSet;
+
+import static io.outboxcdc.sql.internal.task.store.SupportingTable.KEPT_ROW;
+import static io.outboxcdc.sql.internal.task.store.SupportingTable.SLOT;
 
 /**
  * The other pipelines of the same outboxes. All share one journal, in which their dead letters for one row are indistinguishable, so
@@ -47,16 +52,15 @@ record OtherPipelines(LetterSource source) {
     }
 
     private List<String> registered(TableName outbox) throws SQLException {
-        return read("SELECT slot_name FROM %s", Sql.related(outbox, "slot"), "registered_lsn");
+        return read("SELECT slot_name FROM %s", OutboxStore.probe(source.connection(), outbox, SLOT), "slot_name");
     }
 
     private List<String> keeping(TableName outbox) throws SQLException {
-        return read(KEEPING, Sql.related(outbox, "kept_row"), "kept_for");
+        return read(KEEPING, OutboxStore.probe(source.connection(), outbox, KEPT_ROW), "kept_for");
     }
 
-    private List<String> read(String query, TableName table, String column) throws SQLException {
-        return Sql.exists(source.connection(), table, column)
-                        && Sql.isTrue(source.connection(), "SELECT has_table_privilege(?, 'SELECT')", table.sql())
+    private List<String> read(String query, StoredTable table, String column) throws SQLException {
+        return table.has(column) && table.isReadable()
                 ? Sql.texts(source.connection(), query.formatted(table.sql()))
                 : List.of();
     }

@@ -9,9 +9,8 @@ import io.outboxcdc.pipeline.deadletter.DeadLetter;
 import io.outboxcdc.pipeline.deadletter.DeadLetterJournal;
 import io.outboxcdc.pipeline.model.ColumnRole;
 import io.outboxcdc.pipeline.postgres.Sql;
-import io.outboxcdc.pipeline.postgres.catalog.CatalogReader;
-import io.outboxcdc.sql.TableName;
 import io.outboxcdc.sql.internal.task.SqlTransactions;
+import io.outboxcdc.sql.internal.task.store.OutboxStore;
 
 import java.sql.SQLException;
 import java.util.HashSet;
@@ -20,6 +19,8 @@ import java.util.Optional;
 import java.util.Set;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
+
+import static io.outboxcdc.sql.internal.task.store.SupportingTable.KEPT_COPY;
 
 /**
  * Builds the temporary table {@code plan}: one row per selected event, numbered in the order of the events' first letters. Queries
@@ -205,9 +206,10 @@ record RedrivePlanner(LetterSource source, RedriveOptions options) {
     /** A deleted row whose dead letter is incomplete can be rebuilt from the copy that its publisher stored. */
     private void useKeptCopies() throws SQLException {
         for (MappedTable table : source.tables()) {
-            TableName copies = Sql.related(table.id(), "kept_copy");
-            if (options.rebuild() && new CatalogReader(source.connection()).isReadable(copies)) {
-                source.execute(USE_COPIES.formatted(copies.sql()), target(table));
+            if (options.rebuild()
+                    && OutboxStore.probe(source.connection(), table.id(), KEPT_COPY)
+                            .isReadable()) {
+                source.execute(USE_COPIES.formatted(KEPT_COPY.sql(table.id())), target(table));
             }
         }
     }

@@ -6,6 +6,8 @@ import io.outboxcdc.pipeline.postgres.Sql;
 import io.outboxcdc.pipeline.postgres.catalog.CatalogReader;
 import io.outboxcdc.pipeline.postgres.catalog.CatalogTable.Column;
 import io.outboxcdc.sql.TableName;
+import io.outboxcdc.sql.internal.task.store.OutboxStore;
+import io.outboxcdc.sql.internal.task.store.StoredTable;
 
 import java.sql.Connection;
 import java.sql.SQLException;
@@ -15,6 +17,8 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
+
+import static io.outboxcdc.sql.internal.task.store.SupportingTable.PARTITION;
 
 /**
  * A table that holds rows to replay: an outbox, or a detached partition, which has missed later changes to the outbox.
@@ -46,8 +50,8 @@ public record EventTable(MappedTable outbox, String name, boolean detached, bool
         List<EventTable> tables = new ArrayList<>();
         for (MappedTable outbox : outboxes) {
             tables.add(new EventTable(outbox, outbox.id().sql(), false, false));
-            TableName partitions = Sql.related(outbox.id(), "partition");
-            if (Sql.exists(connection, partitions, "sealed_lsn")) {
+            StoredTable partitions = OutboxStore.probe(connection, outbox.id(), PARTITION);
+            if (partitions.exists()) {
                 tables.addAll(Sql.list(
                         connection,
                         DETACHED.formatted(partitions.sql()),

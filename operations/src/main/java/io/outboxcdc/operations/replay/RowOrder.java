@@ -4,15 +4,18 @@ import io.outboxcdc.delivery.table.MappedTable;
 import io.outboxcdc.delivery.table.ReplayCount;
 import io.outboxcdc.pipeline.model.ColumnRole;
 import io.outboxcdc.pipeline.postgres.Sql;
-import io.outboxcdc.pipeline.postgres.catalog.CatalogReader;
 import io.outboxcdc.pipeline.postgres.catalog.CatalogTable;
 import io.outboxcdc.sql.TableName;
+import io.outboxcdc.sql.internal.task.store.OutboxStore;
+import io.outboxcdc.sql.internal.task.store.StoredTable;
 
 import java.sql.Connection;
 import java.sql.SQLException;
 import java.time.Instant;
 import java.util.List;
 import java.util.Optional;
+
+import static io.outboxcdc.sql.internal.task.store.SupportingTable.SLOT;
 
 /**
  * SQL for the original order of an outbox's rows, which the query must alias as {@code event}.
@@ -63,10 +66,8 @@ public record RowOrder(
                 SELECT unnest(ARRAY[registered_at, first_registered_at]) FROM %s)) || '::timestamptz[]'""";
 
     static String registrations(Connection connection, MappedTable table) throws SQLException {
-        TableName registry = Sql.related(table.id(), "slot");
-        return Sql.exists(connection, registry, "registered_lsn") && new CatalogReader(connection).isReadable(registry)
-                ? Sql.text(connection, REGISTRATIONS.formatted(registry.sql()))
-                : NO_REGISTRATIONS;
+        StoredTable registry = OutboxStore.probe(connection, table.id(), SLOT);
+        return registry.isReadable() ? Sql.text(connection, REGISTRATIONS.formatted(registry.sql())) : NO_REGISTRATIONS;
     }
 
     /** SQL for the columns of {@link #VALUES}, computed from the row alone, without {@link RowOrigins}. */

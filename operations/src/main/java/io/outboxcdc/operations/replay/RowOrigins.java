@@ -2,11 +2,11 @@ package io.outboxcdc.operations.replay;
 
 import io.outboxcdc.delivery.table.MappedTable;
 import io.outboxcdc.delivery.table.OutboxTables;
-import io.outboxcdc.pipeline.deadletter.DeadLetterJournal;
 import io.outboxcdc.pipeline.postgres.Sql;
 import io.outboxcdc.pipeline.postgres.SqlErrors;
 import io.outboxcdc.sql.TableName;
 import io.outboxcdc.sql.internal.task.SqlTransactions;
+import io.outboxcdc.sql.internal.task.store.OutboxStore;
 
 import java.sql.Connection;
 import java.sql.SQLException;
@@ -15,6 +15,8 @@ import java.util.List;
 import java.util.Optional;
 import java.util.function.Consumer;
 import java.util.stream.Collectors;
+
+import static io.outboxcdc.sql.internal.task.store.SupportingTable.ORIGIN;
 
 /**
  * The table {@code <outbox>_origin}. Reinserting a row replaces its transaction, command number and physical position, and even a
@@ -43,10 +45,8 @@ public record RowOrigins(TableName table) {
 
     /** The outbox's origin table; empty before the first repair, or if the role may not write it. */
     static Optional<RowOrigins> of(Connection connection, MappedTable outbox) throws SQLException {
-        TableName table = name(outbox);
-        return Sql.exists(connection, table, "first_xact")
-                        && Sql.isTrue(connection, "SELECT has_table_privilege(?, 'UPDATE')", table.sql())
-                ? Optional.of(new RowOrigins(table))
+        return OutboxStore.probe(connection, outbox.id(), ORIGIN).allows("UPDATE")
+                ? Optional.of(new RowOrigins(name(outbox)))
                 : Optional.empty();
     }
 
@@ -63,7 +63,7 @@ public record RowOrigins(TableName table) {
             try {
                 Sql.execute(connection, "SET LOCAL lock_timeout = '2s'; SET LOCAL row_security = off");
                 RowOrigins origins = new RowOrigins(name(outbox));
-                if (!Sql.exists(connection, origins.table, "first_xact")) {
+                if (!OutboxStore.probe(connection, outbox.id(), ORIGIN).exists()) {
                     origins.create(connection, outbox, tables);
                 } else if (prune) {
                     origins.prune(connection, outbox);
@@ -129,6 +129,6 @@ public record RowOrigins(TableName table) {
     }
 
     private static TableName name(MappedTable outbox) {
-        return DeadLetterJournal.beside(outbox.id(), "_origin");
+        return outbox.id().related(ORIGIN);
     }
 }

@@ -13,6 +13,8 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 
+import static io.outboxcdc.sql.internal.task.store.SupportingTable.WAITING;
+
 /**
  * Installs the hold tables beside an outbox, and lets its connector use them. The outbox itself is not changed.
  *
@@ -94,7 +96,7 @@ public record HoldInstallation(SchemaPlan plan, String login) {
                 names.role("owner"),
                 names.role("cdc"),
                 login,
-                names.outbox().related("waiting").table(),
+                WAITING.nameBeside(names.outbox()),
                 names.outbox().sql())) {
             Sql.execute(upgrade.connection(), grant);
             upgrade.progress().accept("Done: " + grant);

@@ -5,7 +5,8 @@ import io.outboxcdc.delivery.table.OutboxTables;
 import io.outboxcdc.pipeline.connect.ConnectClient;
 import io.outboxcdc.pipeline.connect.ConnectRestException;
 import io.outboxcdc.pipeline.operation.OperationException;
-import io.outboxcdc.sql.internal.task.UpgradeCheck;
+import io.outboxcdc.sql.internal.task.store.OutboxStore;
+import io.outboxcdc.sql.internal.task.store.UpgradeCheck;
 
 import java.sql.Connection;
 import java.sql.SQLException;
@@ -21,8 +22,8 @@ public record RepairVersions(Connection connection, OutboxTables outbox, Optiona
     /** The upgrade that must precede a repair, as a sentence. The schema comes first, as in every upgrade. */
     public Optional<String> problem() throws SQLException {
         for (MappedTable table : outbox.selectedIfAny(connection)) {
-            Optional<String> problem = UpgradeCheck.ofSchema(
-                    connection, table.id().schema(), table.id().table(), UpgradeCheck.Part.REGISTRY);
+            Optional<String> problem =
+                    UpgradeCheck.ofSchema(OutboxStore.open(connection, table.id()), UpgradeCheck.Part.REGISTRY);
             if (problem.isPresent()) {
                 return Optional.of(problem.get() + ".");
             }

@@ -5,6 +5,7 @@ import io.outboxcdc.pipeline.postgres.table.SupportingTables;
 import io.outboxcdc.sql.PipelineNames;
 import io.outboxcdc.sql.SqlScripts;
 import io.outboxcdc.sql.TableName;
+import io.outboxcdc.sql.internal.task.store.OutboxStore;
 
 import java.sql.Connection;
 import java.sql.SQLException;
@@ -16,6 +17,13 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.TreeMap;
 import java.util.regex.Pattern;
+
+import static io.outboxcdc.sql.internal.task.store.SupportingTable.AUDIT_STATE;
+import static io.outboxcdc.sql.internal.task.store.SupportingTable.HELD;
+import static io.outboxcdc.sql.internal.task.store.SupportingTable.SCHEMA_VERSION;
+import static io.outboxcdc.sql.internal.task.store.SupportingTable.SHARD;
+import static io.outboxcdc.sql.internal.task.store.SupportingTable.SLOT;
+import static io.outboxcdc.sql.internal.task.store.SupportingTable.UPKEEP;
 
 /** Reads the installed version and settings. Releases before 0.4.0 recorded neither, and are recognized by their objects. */
 public record SchemaReader(Connection connection) {
@@ -38,11 +46,11 @@ public record SchemaReader(Connection connection) {
         // Trust the version records only if this marker is present. Reapplying an earlier release's scripts leaves the
         // records, but removes the marker.
         if (adopt.orElse("").contains("Versioned installation")
-                && (has(table.related("schema_version"), "given")
+                && (OutboxStore.probe(connection, table, SCHEMA_VERSION).has("given")
                         || scriptsOfDroppedTables(table).contains(RULES_SCRIPT))) {
             return recorded(table);
         }
-        if (has(table.related("slot"), "delivered_lsn") || hasHolds(table)) {
+        if (OutboxStore.probe(connection, table, SLOT).has("delivered_lsn") || hasHolds(table)) {
             return unversioned(table, 3);
         }
         return hasRegistry(table)
@@ -71,7 +79,7 @@ public record SchemaReader(Connection connection) {
         if (!hasRegistry(names.outbox()) && !lostRegistry) {
             return settings;
         }
-        TableName records = names.outbox().related("schema_version");
+        TableName records = names.outbox().related(SCHEMA_VERSION);
         String recorded = has(records, "given")
                 ? "coalesce((SELECT settings FROM " + records.sql() + " ORDER BY applied_at DESC LIMIT 1), '{}')"
                 : "'{}'";
@@ -97,7 +105,7 @@ public record SchemaReader(Connection connection) {
             // The user's own outbox table gets only the scripts for holds and the audit.
             numbers = "10|15" + (holds ? "|55" : "") + (audit ? "|57" : "");
         } else if (relay) {
-            numbers = has(table.related("upkeep"), "only_row") ? "[126].|55" : "1.|20|55|6.";
+            numbers = OutboxStore.probe(connection, table, UPKEEP).has("only_row") ? "[126].|55" : "1.|20|55|6.";
         }
         return SqlScripts.bundled().texts().keySet().stream()
                 .filter(Pattern.compile("^(" + numbers + ")_").asPredicate())
@@ -128,7 +136,9 @@ public record SchemaReader(Connection connection) {
 
     /** Whether a cutover has given the new events of a relay's outbox to a publication. */
     boolean isHandedOverByRelay(TableName table) throws SQLException {
-        return has(table.related("shard"), "batch") && !isPublishedByRelay(table) && hasPublication(table);
+        return OutboxStore.probe(connection, table, SHARD).has("batch")
+                && !isPublishedByRelay(table)
+                && hasPublication(table);
     }
 
     boolean isUnused(TableName name) throws SQLException {
@@ -144,14 +154,10 @@ public record SchemaReader(Connection connection) {
         Map<String, SchemaVersion> versions = new HashMap<>();
         List<String> dropped = scriptsOfDroppedTables(table);
         if (!dropped.contains(RULES_SCRIPT)) {
-            Sql.forEach(
-                    connection,
-                    "SELECT script, version FROM "
-                            + table.related("schema_version").sql(),
-                    row -> {
-                        String script = row.getString(1);
-                        SchemaVersion.parse(row.getString(2)).ifPresent(version -> versions.put(script, version));
-                    });
+            Sql.forEach(connection, "SELECT script, version FROM " + SCHEMA_VERSION.sql(table), row -> {
+                String script = row.getString(1);
+                SchemaVersion.parse(row.getString(2)).ifPresent(version -> versions.put(script, version));
+            });
         }
         SchemaVersion newest =
                 versions.values().stream().max(Comparator.naturalOrder()).orElse(SchemaVersion.BUNDLED);
@@ -170,13 +176,9 @@ public record SchemaReader(Connection connection) {
             // skipped.
             case "10_roles.sql", SLOT_SCRIPT -> false;
             case "30_publication.sql" ->
-                hasRegistry(table)
-                        && Sql.isTrue(
-                                connection,
-                                "SELECT count(*) > 0 FROM "
-                                        + table.related("slot").sql());
+                hasRegistry(table) && Sql.isTrue(connection, "SELECT count(*) > 0 FROM " + SLOT.sql(table));
             case "60_table_free.sql" -> source(table.related("emit")).isPresent();
-            case "65_polling.sql" -> has(table.related("shard"), "leased_until");
+            case "65_polling.sql" -> OutboxStore.probe(connection, table, SHARD).exists();
             default -> true;
         };
     }
@@ -197,19 +199,24 @@ public record SchemaReader(Connection connection) {
     }
 
     private boolean hasRegistry(TableName table) throws SQLException {
-        return has(table.related("slot"), "registered_lsn");
+        return OutboxStore.probe(connection, table, SLOT).exists();
     }
 
     private boolean hasAudit(TableName table) throws SQLException {
-        return has(table.related("audit_state"), "routed_xid");
+        return OutboxStore.probe(connection, table, AUDIT_STATE).exists();
     }
 
     private boolean hasHolds(TableName table) throws SQLException {
-        return has(table.related("held"), "hold_key");
+        return OutboxStore.probe(connection, table, HELD).exists();
     }
 
     private boolean has(TableName table, String column) throws SQLException {
-        return Sql.exists(connection, table, column);
+        return Sql.hasRows(
+                connection,
+                "SELECT FROM pg_attribute JOIN pg_class c ON c.oid = attrelid JOIN pg_namespace n ON n.oid = relnamespace WHERE (nspname, relname, attname) = (?, ?, ?)",
+                table.schema(),
+                table.table(),
+                column);
     }
 
     private Optional<String> source(TableName routine) throws SQLException {

@@ -3,10 +3,14 @@ package io.outboxcdc.operations.slot;
 import io.outboxcdc.pipeline.postgres.Sql;
 import io.outboxcdc.sql.TableName;
 import io.outboxcdc.sql.internal.task.StalledReader;
+import io.outboxcdc.sql.internal.task.store.SlotTable;
 
 import java.sql.Connection;
 import java.sql.SQLException;
 import java.util.List;
+
+import static io.outboxcdc.sql.internal.task.store.SupportingTable.SLOT;
+import static io.outboxcdc.sql.internal.task.store.SupportingTable.SLOT_LOG;
 
 /**
  * Drops a stalled slot whose events the outbox still has. One statement records the pending replay and drops the slot, so a killed
@@ -52,10 +56,7 @@ public record EmergencyDrop(Connection connection, String slot, List<TableName> 
         StringBuilder records = new StringBuilder();
         for (TableName outbox : outboxes) {
             records.append(RECORD.formatted(
-                    Sql.related(outbox, "slot").sql(),
-                    Sql.related(outbox, "slot_log").sql(),
-                    ACTION,
-                    Sql.literal(Loss.NONE.toString())));
+                    SLOT.sql(outbox), SLOT_LOG.sql(outbox), ACTION, Sql.literal(Loss.NONE.toString())));
         }
         String block = DROP.formatted(Sql.literal(slot), Sql.literal(confirmed), records, SlotDatabase.LOG_PREFIX);
         Sql.execute(connection, "SELECT set_config('application_name', ?, false)", StalledReader.RELEASE_PREFIX + slot);
@@ -65,13 +66,12 @@ public record EmergencyDrop(Connection connection, String slot, List<TableName> 
 
     /** Whether the slot was dropped in this way, and has not been recovered since. */
     public boolean awaitsRecovery() throws SQLException {
-        for (TableName outbox : SlotRegistry.of(connection, slot, outboxes).outboxes()) {
-            TableName log = Sql.related(outbox, "slot_log");
-            if (Sql.exists(connection, log, "to_lsn")
+        for (SlotTable slots : SlotRegistry.of(connection, slot, outboxes).tables()) {
+            if (slots.log().exists()
                     && Sql.hasRows(
                             connection,
                             IS_LATEST.formatted(
-                                    log.sql(), Sql.related(outbox, "slot").sql()),
+                                    slots.log().sql(), slots.registry().sql()),
                             slot,
                             ACTION)) {
                 return true;

@@ -14,6 +14,8 @@ import io.outboxcdc.sql.TableName;
 import io.outboxcdc.sql.internal.task.Lsn;
 import io.outboxcdc.sql.internal.task.SqlTransactions;
 import io.outboxcdc.sql.internal.task.StalledReader;
+import io.outboxcdc.sql.internal.task.store.OutboxStore;
+import io.outboxcdc.sql.internal.task.store.StoredTable;
 
 import java.sql.Connection;
 import java.sql.SQLException;
@@ -21,6 +23,9 @@ import java.util.Comparator;
 import java.util.List;
 import java.util.Optional;
 import java.util.function.Consumer;
+
+import static io.outboxcdc.sql.internal.task.store.SupportingTable.SLOT;
+import static io.outboxcdc.sql.internal.task.store.SupportingTable.SLOT_LOG;
 
 /** Reads and changes a slot. The login needs REPLICATION, and to recreate the slot or skip events, the outbox owner's privileges. */
 public final class SlotDatabase {
@@ -105,9 +110,8 @@ public final class SlotDatabase {
                 to,
                 loss.toString());
         for (TableName outbox : outboxes) {
-            TableName log = Sql.related(outbox, "slot_log");
-            if (Sql.exists(connection, log, "to_lsn")
-                    && Sql.isTrue(connection, "SELECT has_table_privilege(?, 'INSERT')", log.sql())) {
+            StoredTable log = OutboxStore.probe(connection, outbox, SLOT_LOG);
+            if (log.allows("INSERT")) {
                 Sql.execute(
                         connection,
                         "INSERT INTO " + log.sql()
@@ -124,9 +128,9 @@ public final class SlotDatabase {
     /** Whether an unattended recovery has stopped the connector and not resumed it. */
     public boolean hasUnattendedStop() throws SQLException {
         for (TableName outbox : outboxes) {
-            TableName log = Sql.related(outbox, "slot_log");
+            StoredTable log = OutboxStore.probe(connection, outbox, SLOT_LOG);
             // An operator who has advanced or dropped the slot since then has taken over.
-            if (Sql.exists(connection, log, "to_lsn")
+            if (log.exists()
                     && Sql.isTrue(
                             connection,
                             "SELECT action = 'stop' FROM " + log.sql()
@@ -147,13 +151,8 @@ public final class SlotDatabase {
             return true;
         }
         for (TableName outbox : outboxes) {
-            TableName log = Sql.related(outbox, "slot_log");
-            if (!Sql.exists(connection, log, "to_lsn")
-                    || !Sql.isTrue(
-                            connection,
-                            NO_GAP_PASSED.formatted(
-                                    log.sql(), Sql.related(outbox, "slot").sql()),
-                            name)) {
+            StoredTable log = OutboxStore.probe(connection, outbox, SLOT_LOG);
+            if (!log.exists() || !Sql.isTrue(connection, NO_GAP_PASSED.formatted(log.sql(), SLOT.sql(outbox)), name)) {
                 return true;
             }
         }

@@ -1,15 +1,17 @@
 package io.outboxcdc.operations.slot;
 
-import io.outboxcdc.delivery.table.ListTables;
 import io.outboxcdc.delivery.table.OutboxTables;
 import io.outboxcdc.operations.replay.SideTable;
 import io.outboxcdc.pipeline.postgres.Sql;
 import io.outboxcdc.sql.TableName;
 import io.outboxcdc.sql.internal.task.SqlTransactions;
+import io.outboxcdc.sql.internal.task.store.OutboxStore;
 
 import java.sql.Connection;
 import java.sql.SQLException;
 import java.util.Optional;
+
+import static io.outboxcdc.sql.internal.task.store.SupportingTable.RECOVERY_STOP;
 
 /**
  * Records that an unattended recovery has stopped a connector, for outboxes without an audit log. The next attempt would otherwise
@@ -55,11 +57,10 @@ record StopMarker(Connection connection, String slot, TableName outbox) {
     }
 
     private boolean exists() throws SQLException {
-        return Sql.exists(connection, table(), "slot_name")
-                && Sql.isTrue(connection, "SELECT has_table_privilege(?, 'DELETE')", table().sql());
+        return OutboxStore.probe(connection, outbox, RECOVERY_STOP).allows("DELETE");
     }
 
     private TableName table() {
-        return new ListTables(outbox).name("_stop");
+        return outbox.related(RECOVERY_STOP);
     }
 }

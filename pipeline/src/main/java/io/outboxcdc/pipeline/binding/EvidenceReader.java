@@ -5,6 +5,9 @@ import io.outboxcdc.pipeline.binding.ServerEvidence.Slot;
 import io.outboxcdc.pipeline.postgres.DatabaseAddress;
 import io.outboxcdc.pipeline.postgres.Sql;
 import io.outboxcdc.sql.internal.task.Lsn;
+import io.outboxcdc.sql.internal.task.Receipt;
+import io.outboxcdc.sql.internal.task.store.OutboxStore;
+import io.outboxcdc.sql.internal.task.store.StoredTable;
 
 import java.net.URI;
 import java.sql.Connection;
@@ -16,6 +19,8 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
 
+import static io.outboxcdc.sql.internal.task.store.SupportingTable.SLOT;
+
 /** Reads {@link ServerEvidence}. Any login will do: what it may not read is left out. */
 record EvidenceReader(Connection connection) {
 
@@ -24,19 +29,10 @@ record EvidenceReader(Connection connection) {
     private static final String SLOTS = """
             SELECT slot_name, active, confirmed_flush_lsn::text FROM pg_replication_slots WHERE database = current_database()""";
 
-    private static final String REGISTRIES = """
-            SELECT format('%I.%I', n.nspname, c.relname)
-            FROM pg_class c
-            JOIN pg_namespace n ON n.oid = c.relnamespace
-            JOIN pg_attribute a ON a.attrelid = c.oid AND a.attname = 'registered_lsn'
-            WHERE c.relkind = 'r' AND right(c.relname, 5) = '_slot'
-              AND has_schema_privilege(n.oid, 'USAGE') AND has_table_privilege(c.oid, 'SELECT')""";
-
     /** Reads the row as JSON, because older scripts lack columns. A receipt still names the reader after a new registration. */
     private static final String REGISTRATIONS = """
             SELECT slot_name, registered_lsn::text, j #>> '{receipt,connector}',
-                (j ->> 'delivered_at')::timestamptz > greatest(registered_at, pg_postmaster_start_time())
-                    AND (j #>> '{receipt,lsn}')::pg_lsn = (j ->> 'delivered_lsn')::pg_lsn
+                %s IS NOT NULL AND (j ->> 'delivered_at')::timestamptz > pg_postmaster_start_time()
             FROM %s r, to_jsonb(r) j""";
 
     private static final String IDENTIFIER = "SELECT system_identifier::text FROM pg_control_system()";
@@ -95,10 +91,13 @@ record EvidenceReader(Connection connection) {
 
     private Map<String, Registration> registrations() throws SQLException {
         Map<String, Registration> registrations = new HashMap<>();
-        for (String registry : Sql.texts(connection, REGISTRIES)) {
+        for (StoredTable registry : OutboxStore.search(connection, SLOT)) {
+            if (!registry.isReadable()) {
+                continue;
+            }
             Sql.forEach(
                     connection,
-                    REGISTRATIONS.formatted(registry),
+                    REGISTRATIONS.formatted(Receipt.IF_VALID, registry.sql()),
                     row -> registrations.put(
                             row.getString(1),
                             new Registration(

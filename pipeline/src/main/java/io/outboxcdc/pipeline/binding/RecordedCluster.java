@@ -2,8 +2,10 @@ package io.outboxcdc.pipeline.binding;
 
 import io.outboxcdc.pipeline.model.Shard;
 import io.outboxcdc.pipeline.postgres.Sql;
-import io.outboxcdc.pipeline.postgres.catalog.CatalogReader;
 import io.outboxcdc.sql.TableName;
+import io.outboxcdc.sql.internal.task.Receipt;
+import io.outboxcdc.sql.internal.task.store.OutboxStore;
+import io.outboxcdc.sql.internal.task.store.StoredTable;
 
 import java.sql.Connection;
 import java.sql.SQLException;
@@ -13,6 +15,9 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
+
+import static io.outboxcdc.sql.internal.task.store.SupportingTable.SHARD;
+import static io.outboxcdc.sql.internal.task.store.SupportingTable.SLOT;
 
 /**
  * The Kafka cluster to which a pipeline delivers, according to its database. The relay records it in its shard table. A connector
@@ -37,16 +42,13 @@ public record RecordedCluster(String subject, List<String> ids, Map<String, Stri
 
     /**
      * Returns a row (slot, cluster id) for each of three keys that a receipt has, in this order: {@code cluster} received the events,
-     * a task found them missing in {@code loss_cluster}, and the operator named {@code moved_to}. It ignores a receipt from before
-     * the slot's registration, and one for another LSN, since an older plugin updates {@code delivered_lsn} but not the receipt.
+     * a task found them missing in {@code loss_cluster}, and the operator named {@code moved_to}.
      */
     private static final String OF_RECEIPTS = """
-            SELECT j ->> 'slot_name', j -> 'receipt' ->> key
-            FROM %s r, to_jsonb(r) j, unnest('{cluster,loss_cluster,moved_to}'::text[]) WITH ORDINALITY k (key, place)
-            WHERE (j ->> 'delivered_at')::timestamptz > (j ->> 'registered_at')::timestamptz
-                AND (j #>> '{receipt,lsn}')::pg_lsn = (j ->> 'delivered_lsn')::pg_lsn
-                AND j #>> '{receipt,cluster}' <> '' AND j -> 'receipt' ->> key <> ''
-            ORDER BY place, 1""";
+            SELECT j ->> 'slot_name', valid ->> key
+            FROM %s r, to_jsonb(r) j, LATERAL (SELECT %s) AS checked (valid),
+                unnest('{cluster,loss_cluster,moved_to}'::text[]) WITH ORDINALITY k (key, place)
+            WHERE valid ->> 'cluster' <> '' AND valid ->> key <> '' ORDER BY place, 1""";
 
     private static final String TOPICS_OF_RELAY = """
             SELECT key, id FROM %s s, jsonb_each_text(nullif(to_jsonb(s) -> 'kafka_topics', 'null')), split_part(value, ' ', 1) id
@@ -60,10 +62,10 @@ public record RecordedCluster(String subject, List<String> ids, Map<String, Stri
     /** The record of whichever publishes the tables: the relay, or the connector of these slots and their shards. */
     public static Optional<RecordedCluster> read(Connection connection, List<String> slots, List<TableName> tables)
             throws SQLException {
-        CatalogReader catalog = new CatalogReader(connection);
+
         for (TableName table : tables) {
-            TableName shards = Sql.related(table, "shard");
-            if (catalog.isReadable(shards) && Sql.hasRows(connection, IS_RELAYED, table.schema(), table.table())) {
+            StoredTable shards = OutboxStore.probe(connection, table, SHARD);
+            if (shards.isReadable() && Sql.hasRows(connection, IS_RELAYED, table.schema(), table.table())) {
                 List<String> ids = Sql.texts(connection, OF_RELAY.formatted(shards.sql()));
                 Map<String, String> topics = topics(connection, TOPICS_OF_RELAY.formatted(shards.sql()));
                 String recordMove = "UPDATE " + shards.sql() + " SET kafka_cluster = " + NEW_ID
@@ -77,9 +79,9 @@ public record RecordedCluster(String subject, List<String> ids, Map<String, Stri
         for (TableName table : Stream.concat(tables.stream(), Stream.of(TableName.OUTBOX))
                 .distinct()
                 .toList()) {
-            TableName registry = Sql.related(table, "slot");
+            StoredTable registry = OutboxStore.probe(connection, table, SLOT);
             Optional<RecordedCluster> found =
-                    catalog.isReadable(registry) ? ofReceipts(connection, registry, slots) : Optional.empty();
+                    registry.isReadable() ? ofReceipts(connection, registry, slots) : Optional.empty();
             if (found.isPresent()) {
                 return found;
             }
@@ -87,13 +89,13 @@ public record RecordedCluster(String subject, List<String> ids, Map<String, Stri
         return Optional.empty();
     }
 
-    private static Optional<RecordedCluster> ofReceipts(Connection connection, TableName registry, List<String> slots)
+    private static Optional<RecordedCluster> ofReceipts(Connection connection, StoredTable registry, List<String> slots)
             throws SQLException {
         List<String> pipelines =
                 slots.stream().map(slot -> Shard.of(slot).base()).toList();
         List<String> slotsWithReceipt = new ArrayList<>();
         List<String> ids = new ArrayList<>();
-        Sql.forEach(connection, OF_RECEIPTS.formatted(registry.sql()), row -> {
+        Sql.forEach(connection, OF_RECEIPTS.formatted(registry.sql(), Receipt.IF_VALID), row -> {
             String slot = row.getString(1);
             if (slot != null && pipelines.contains(Shard.of(slot).base())) {
                 slotsWithReceipt.add(slot);

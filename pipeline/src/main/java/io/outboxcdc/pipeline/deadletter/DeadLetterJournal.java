@@ -4,6 +4,8 @@ import io.outboxcdc.pipeline.kafka.TopicScanner.Range;
 import io.outboxcdc.pipeline.postgres.Sql;
 import io.outboxcdc.sql.TableName;
 import io.outboxcdc.sql.internal.task.Jdbc.RowMapper;
+import io.outboxcdc.sql.internal.task.store.OutboxStore;
+import io.outboxcdc.sql.internal.task.store.StoredTable;
 
 import java.sql.Connection;
 import java.sql.SQLException;
@@ -14,7 +16,7 @@ import java.util.Optional;
 import java.util.Set;
 import java.util.UUID;
 
-import static java.nio.charset.StandardCharsets.UTF_8;
+import static io.outboxcdc.sql.internal.task.store.SupportingTable.DEAD_LETTER;
 
 /**
  * The table {@code <outbox>_dead_letter}, which the first redrive or discard creates. It lists every letter of its outbox up to its highest
@@ -24,24 +26,12 @@ import static java.nio.charset.StandardCharsets.UTF_8;
  */
 public record DeadLetterJournal(Connection connection, TableName table, boolean exists) {
 
-    private static final String SUFFIX = "_dead_letter";
-    private static final int MAX_NAME_BYTES = 63;
     private static final String IN_RANGE =
             " FROM %s WHERE topic_id = ? AND record_partition = ? AND record_offset >= ?";
 
     public static DeadLetterJournal of(Connection connection, TableName outbox) throws SQLException {
-        TableName table = beside(outbox, SUFFIX);
-        return new DeadLetterJournal(connection, table, Sql.exists(connection, table, "letter_fingerprint"));
-    }
-
-    /** The name of a table that is created on first use beside an outbox, whose own name can have any length. */
-    public static TableName beside(TableName outbox, String suffix) {
-        String name = outbox.table() + suffix;
-        return new TableName(
-                outbox.schema(),
-                name.getBytes(UTF_8).length > MAX_NAME_BYTES
-                        ? "outbox_" + Integer.toHexString(name.hashCode()) + suffix
-                        : name);
+        StoredTable journal = OutboxStore.probe(connection, outbox, DEAD_LETTER);
+        return new DeadLetterJournal(connection, outbox.related(DEAD_LETTER), journal.exists());
     }
 
     /** The {@linkplain DeadLetter#fingerprint fingerprints} of all letters of discarded events, including those of earlier redrives. */

@@ -1,9 +1,9 @@
 package io.outboxcdc.pipeline.deadletter;
 
 import io.outboxcdc.pipeline.postgres.Sql;
-import io.outboxcdc.pipeline.postgres.catalog.CatalogReader;
 import io.outboxcdc.sql.TableName;
 import io.outboxcdc.sql.internal.task.LetterOrigin;
+import io.outboxcdc.sql.internal.task.store.OutboxStore;
 
 import java.sql.Connection;
 import java.sql.SQLException;
@@ -13,6 +13,8 @@ import java.util.List;
 import java.util.Optional;
 import java.util.Set;
 import java.util.function.Consumer;
+
+import static io.outboxcdc.sql.internal.task.store.SupportingTable.KEPT_ROW;
 
 /**
  * Removes the dead letters of other databases that share the topic. A major upgrade, a restored dump or a rename changes a database's
@@ -55,9 +57,9 @@ record ForeignLetters(Connection connection, List<TableName> outboxes) {
     private Set<String> kept(String[] ids) throws SQLException {
         Set<String> kept = new HashSet<>();
         for (TableName outbox : outboxes) {
-            TableName table = Sql.related(outbox, "kept_row");
-            if (ids.length > 0 && new CatalogReader(connection).isReadable(table)) {
-                String query = "SELECT event_id FROM " + table.sql() + " WHERE event_id = ANY (?::text[])";
+            if (ids.length > 0
+                    && OutboxStore.probe(connection, outbox, KEPT_ROW).isReadable()) {
+                String query = "SELECT event_id FROM " + KEPT_ROW.sql(outbox) + " WHERE event_id = ANY (?::text[])";
                 kept.addAll(Sql.texts(connection, query, (Object) ids));
             }
         }

@@ -7,6 +7,7 @@ import io.outboxcdc.pipeline.model.Pipeline;
 import io.outboxcdc.pipeline.model.Shard;
 import io.outboxcdc.pipeline.postgres.Sql;
 import io.outboxcdc.sql.TableName;
+import io.outboxcdc.sql.internal.task.store.OutboxStore;
 import org.apache.kafka.common.KafkaException;
 import org.apache.kafka.common.TopicPartition;
 
@@ -19,6 +20,11 @@ import java.util.Optional;
 import java.util.Set;
 import java.util.UUID;
 import java.util.stream.Collectors;
+
+import static io.outboxcdc.sql.internal.task.store.SupportingTable.KEPT_ROW;
+import static io.outboxcdc.sql.internal.task.store.SupportingTable.LARGE_ROW;
+import static io.outboxcdc.sql.internal.task.store.SupportingTable.LETTER_SCAN;
+import static io.outboxcdc.sql.internal.task.store.SupportingTable.RETENTION_MARK;
 
 /** The table {@code <outbox>_kept_row}, by which retention spares the rows of unresolved dead letters. Needs the owner's privileges. */
 public record KeptRows(Connection connection, TableName outbox) {
@@ -34,9 +40,8 @@ public record KeptRows(Connection connection, TableName outbox) {
      */
     public static Optional<KeptRows> of(Connection connection, TableName outbox, Optional<Pipeline> connector)
             throws SQLException {
-        TableName table = Sql.related(outbox, "kept_row");
-        boolean usable = Sql.exists(connection, table, "kept_at")
-                && Sql.isTrue(connection, "SELECT has_table_privilege(?, 'DELETE')", table.sql())
+        TableName table = outbox.related(KEPT_ROW);
+        boolean usable = OutboxStore.probe(connection, outbox, KEPT_ROW).allows("DELETE")
                 && !(connector.map(pipeline -> pipeline.isOutbox(table)).orElse(true)
                         && Sql.isTrue(
                                 connection,
@@ -47,7 +52,7 @@ public record KeptRows(Connection connection, TableName outbox) {
     }
 
     public String table() {
-        return related("kept_row");
+        return KEPT_ROW.sql(outbox);
     }
 
     /** Keeps the rows whose ids a query returns. */
@@ -84,7 +89,8 @@ public record KeptRows(Connection connection, TableName outbox) {
      * precaution.
      */
     public void update(Map<?, ?> client, Collection<String> topics, Optional<Pipeline> connector) throws SQLException {
-        if (!Sql.exists(connection, Sql.related(outbox, "letter_scan"), "next_offset")) {
+        OutboxStore store = OutboxStore.open(connection, outbox);
+        if (!store.table(LETTER_SCAN).exists()) {
             return;
         }
         List<String> slots = connector.flatMap(Pipeline::slot).stream().toList();
@@ -92,7 +98,7 @@ public record KeptRows(Connection connection, TableName outbox) {
         if (wrong.isPresent()) {
             throw new KafkaException(wrong.get().message());
         }
-        if (Sql.exists(connection, Sql.related(outbox, "retention_mark"), "column_versions")) {
+        if (store.table(RETENTION_MARK).has("column_versions")) {
             // Record column changes first, because a scan releases only the entries that precede it.
             Sql.execute(connection, "SELECT " + related("look_at_columns") + "()");
         }
@@ -113,7 +119,7 @@ public record KeptRows(Connection connection, TableName outbox) {
                     .flatMap(Pipeline::slot)
                     .map(name -> Shard.of(name).base());
             if (complete && slot.isPresent()) {
-                Sql.execute(connection, MARK_CHECKED.formatted(related("large_row")), slot.get(), start, slot.get());
+                Sql.execute(connection, MARK_CHECKED.formatted(LARGE_ROW.sql(outbox)), slot.get(), start, slot.get());
             }
         }
     }
@@ -136,7 +142,7 @@ public record KeptRows(Connection connection, TableName outbox) {
         int partition = range.partition().partition();
         long next = Sql.number(
                 connection,
-                "SELECT coalesce(max(next_offset), 0) FROM " + related("letter_scan")
+                "SELECT coalesce(max(next_offset), 0) FROM " + LETTER_SCAN.sql(outbox)
                         + " WHERE topic_id = ? AND record_partition = ?",
                 range.topicId(),
                 partition);
@@ -157,11 +163,15 @@ public record KeptRows(Connection connection, TableName outbox) {
         });
         if (range.end() != next) {
             Sql.execute(
-                    connection, SAVE_OFFSET.formatted(related("letter_scan")), range.topicId(), partition, range.end());
+                    connection,
+                    SAVE_OFFSET.formatted(LETTER_SCAN.sql(outbox)),
+                    range.topicId(),
+                    partition,
+                    range.end());
         }
     }
 
     private String related(String suffix) {
-        return Sql.related(outbox, suffix).sql();
+        return outbox.related(suffix).sql();
     }
 }

@@ -63,22 +63,6 @@ public final class Sql {
         return "timestamptz '" + time + "'";
     }
 
-    /** A bookkeeping table that the installation scripts create next to an outbox, such as {@code outbox_slot}. */
-    public static TableName related(TableName outbox, String suffix) {
-        return outbox.related(suffix);
-    }
-
-    /** Whether the table exists and has this column, which tells our bookkeeping from an unrelated table of the same name. */
-    public static boolean exists(Connection connection, TableName table, String column) throws SQLException {
-        return isTrue(
-                connection,
-                "SELECT true FROM pg_attribute JOIN pg_class c ON c.oid = attrelid JOIN pg_namespace n ON n.oid = relnamespace"
-                        + " WHERE nspname = ? AND relname = ? AND attname = ?",
-                table.schema(),
-                table.table(),
-                column);
-    }
-
     /** Runs a statement and returns the number of rows that it changed. */
     public static long execute(Connection connection, String sql, @Nullable Object... values) throws SQLException {
         return Jdbc.execute(connection, sql, values);

@@ -1,5 +1,6 @@
 package io.outboxcdc.relay.database;
 
+import io.outboxcdc.sql.internal.task.store.StoredTable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -7,6 +8,10 @@ import java.sql.Connection;
 import java.sql.SQLException;
 import java.time.Duration;
 import java.util.List;
+
+import static io.outboxcdc.sql.internal.task.store.SupportingTable.HELD;
+import static io.outboxcdc.sql.internal.task.store.SupportingTable.KEPT_ROW;
+import static io.outboxcdc.sql.internal.task.store.SupportingTable.SLOT;
 
 /**
  * Deletes published rows after their retention period, in small transactions. Instances can run it concurrently.
@@ -30,8 +35,9 @@ public record CleanUp(Database database, Duration retention, int batchRows, long
                 return 0;
             }
             requirePrivilege(sql);
-            String unneeded = exceptListedIn(sql, "kept_row")
-                    + (sql.has("held", "hold_key") ? exceptListedIn(sql, "held") : "")
+            StoredTable held = sql.probe(HELD);
+            String unneeded = exceptListedIn(sql, sql.probe(KEPT_ROW))
+                    + (held.exists() ? exceptListedIn(sql, held) : "")
                     + EXCEPT_OF_LOST_TOPICS
                     + exceptEarlierLargeRows(sql);
             // The condition on created_at uses its index. Retention itself counts from published_at.
@@ -58,7 +64,7 @@ public record CleanUp(Database database, Duration retention, int batchRows, long
             LOG.warn(
                     "Retention is suspended while {} lists the slots {}, which may have undelivered events. Complete the"
                             + " switch: docs/how-to/run-the-polling-relay.md#switch-between-polling-and-cdc",
-                    sql.table().related("slot"),
+                    sql.table().related(SLOT),
                     slots);
         }
         return !slots.isEmpty();
@@ -88,11 +94,12 @@ public record CleanUp(Database database, Duration retention, int batchRows, long
     }
 
     /** Keeps the rows that dead letters and holds need. */
-    private static String exceptListedIn(Statements sql, String suffix) throws SQLException {
-        if (!sql.may("SELECT", suffix)) {
-            throw new SQLException("The relay cannot read " + sql.table().related(suffix)
+    private static String exceptListedIn(Statements sql, StoredTable list) throws SQLException {
+        if (!list.isReadable()) {
+            throw new SQLException("The relay cannot read " + sql.table().related(list.kind())
                     + ", which lists rows to keep. Apply sql/65_polling.sql with outbox.polling=on.");
         }
-        return " AND NOT EXISTS (SELECT FROM {outbox_" + suffix + "} WHERE event_id = event.id::text OFFSET 0)";
+        return " AND NOT EXISTS (SELECT FROM {outbox" + list.kind().suffix()
+                + "} WHERE event_id = event.id::text OFFSET 0)";
     }
 }

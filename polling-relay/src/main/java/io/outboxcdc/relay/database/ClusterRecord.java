@@ -1,18 +1,21 @@
 package io.outboxcdc.relay.database;
 
+import io.outboxcdc.sql.internal.task.Receipt;
+
 import java.sql.SQLException;
 import java.util.Collection;
 import java.util.Map;
 import java.util.Optional;
 import java.util.stream.Collectors;
 
+import static io.outboxcdc.sql.internal.task.store.SupportingTable.SHARD;
+
 /** The Kafka cluster that an outbox's events go to, as its database records it. */
 public record ClusterRecord(Statements sql) {
 
-    /** Registering a slot again voids its receipt. */
     private static final String RECEIPT = """
-            SELECT receipt ->> 'cluster' FROM {outbox_slot}
-            WHERE delivered_at > registered_at AND receipt ->> 'cluster' <> '' ORDER BY delivered_at DESC LIMIT 1""";
+            SELECT cluster FROM {outbox_slot} r, to_jsonb(r) j, jsonb_extract_path_text(%s, 'cluster') AS cluster
+            WHERE cluster <> '' ORDER BY delivered_at DESC LIMIT 1""".formatted(Receipt.IF_VALID);
 
     /** As in a receipt, other text may follow a topic's id. */
     private static final String TOPICS =
@@ -59,7 +62,7 @@ public record ClusterRecord(Statements sql) {
     /** The statement with which an operator records a deliberate move. */
     public String moveTo(String cluster) {
         return "UPDATE %s SET kafka_cluster = '%s', kafka_topics = NULL;"
-                .formatted(sql.table().related("shard").sql(), cluster.replace("'", "''"));
+                .formatted(SHARD.sql(sql.table()), cluster.replace("'", "''"));
     }
 
     private Optional<String> recorded() throws SQLException {

@@ -2,7 +2,7 @@ package io.outboxcdc.relay.database;
 
 import io.outboxcdc.sql.TableName;
 import io.outboxcdc.sql.internal.Poolers;
-import io.outboxcdc.sql.internal.task.RowSecurity;
+import io.outboxcdc.sql.internal.task.store.RowSecurity;
 
 import java.sql.Connection;
 import java.sql.DriverManager;
@@ -57,7 +57,7 @@ public record Database(String url, String user, String password, TableName table
 
     /** Fails if row-level security can hide events from the relay, which would then report that none are pending. */
     public void requireAllRows(Connection connection) throws SQLException {
-        RowSecurity.requireAllRows(connection, table.schema(), table.table(), RowSecurity.RELAY_TABLES);
+        RowSecurity.requireAllRows(connection, table, RowSecurity.Tables.FOR_RELAY);
     }
 
     @Override

@@ -5,7 +5,8 @@ import io.outboxcdc.relay.change.OutboxColumn;
 import io.outboxcdc.sql.TableName;
 import io.outboxcdc.sql.internal.task.Jdbc;
 import io.outboxcdc.sql.internal.task.LetterOrigin;
-import io.outboxcdc.sql.internal.task.UpgradeCheck;
+import io.outboxcdc.sql.internal.task.store.OutboxStore;
+import io.outboxcdc.sql.internal.task.store.UpgradeCheck;
 
 import java.sql.Connection;
 import java.sql.SQLException;
@@ -14,6 +15,8 @@ import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+
+import static io.outboxcdc.sql.internal.task.store.SupportingTable.SHARD;
 
 /**
  * The structure of the outbox, as read from the database.
@@ -76,10 +79,10 @@ public record OutboxLayout(
                         + ", which the relay cannot read; remove it from the columns option");
             }
         }
-        if (types(connection, table.related("shard")).isEmpty()) {
-            problems.add("there is no table " + table.related("shard") + "." + REMEDY);
+        if (types(connection, table.related(SHARD)).isEmpty()) {
+            problems.add("there is no table " + table.related(SHARD) + "." + REMEDY);
         }
-        UpgradeCheck.ofSchema(connection, table.schema(), table.table(), UpgradeCheck.Part.RELAY)
+        UpgradeCheck.ofSchema(OutboxStore.open(connection, table), UpgradeCheck.Part.RELAY)
                 .ifPresent(problems::add);
         if (!problems.isEmpty()) {
             return Optional.empty();

@@ -25,6 +25,8 @@ import java.util.Optional;
 import java.util.Set;
 import java.util.stream.Collectors;
 
+import static io.outboxcdc.sql.internal.task.store.SupportingTable.SHARD;
+
 /**
  * Reads and marks the events of one shard. It keeps no position, but reads the unpublished rows with the lowest
  * {@code seq}, so it also finds those of a transaction that commits late. Not thread-safe.
@@ -174,7 +176,7 @@ public final class ShardRows {
                 WITH next AS (
                     UPDATE %s SET batch = ? WHERE shard = ? AND batch = ? RETURNING shard)
                 UPDATE %s SET published_at = clock_timestamp()
-                WHERE %s AND seq = ANY (?) AND EXISTS (SELECT FROM next)""".formatted(table.related("shard").sql(), table.sql(), ofShard);
+                WHERE %s AND seq = ANY (?) AND EXISTS (SELECT FROM next)""".formatted(SHARD.sql(table), table.sql(), ofShard);
         return (int)
                 Jdbc.execute(connection, mark, note.number(), shard, note.number() - 1, shard, numbers(note.seqs()));
     }

@@ -11,6 +11,9 @@ import java.util.List;
 import java.util.OptionalLong;
 import java.util.Set;
 
+import static io.outboxcdc.sql.internal.task.store.SupportingTable.RELAY;
+import static io.outboxcdc.sql.internal.task.store.SupportingTable.SHARD;
+
 /**
  * Manages leases and instances in {@code outbox_shard} and {@code outbox_relay}. All times come from the database, so
  * the instances' clocks need not agree. Leases distribute the work. With transactions, Kafka's fencing prevents duplicates.
@@ -26,8 +29,8 @@ public final class ShardTable {
     /** Acts for one instance. The connection must be in auto-commit mode. */
     public ShardTable(Connection connection, TableName table, String instance, Duration lease) {
         this.connection = connection;
-        this.shards = table.related("shard").sql();
-        this.instances = table.related("relay").sql();
+        this.shards = SHARD.sql(table);
+        this.instances = RELAY.sql(table);
         this.instance = instance;
         this.lease = lease;
     }
@@ -105,8 +108,7 @@ public final class ShardTable {
 
     /** The number of the last batch marked as published; empty if the lease was lost. */
     public static OptionalLong batchIfLeased(Connection connection, TableName table, Lease lease) throws SQLException {
-        String query = "SELECT batch FROM %s WHERE shard = ? AND epoch = ?"
-                .formatted(table.related("shard").sql());
+        String query = "SELECT batch FROM %s WHERE shard = ? AND epoch = ?".formatted(SHARD.sql(table));
         return Jdbc.first(connection, query, row -> OptionalLong.of(row.getLong(1)), lease.shard(), lease.epoch())
                 .orElse(OptionalLong.empty());
     }

@@ -4,6 +4,9 @@ import io.outboxcdc.sql.TableName;
 import io.outboxcdc.sql.internal.task.Jdbc;
 import io.outboxcdc.sql.internal.task.SqlTransactions;
 import io.outboxcdc.sql.internal.task.SqlTransactions.Work;
+import io.outboxcdc.sql.internal.task.store.OutboxStore;
+import io.outboxcdc.sql.internal.task.store.StoredTable;
+import io.outboxcdc.sql.internal.task.store.SupportingTable;
 
 import java.sql.Connection;
 import java.sql.SQLException;
@@ -28,20 +31,9 @@ public record Statements(Connection connection, TableName table) {
         return !run("SELECT 1 WHERE EXISTS (" + query + ")", parameters).isEmpty();
     }
 
-    /** Whether the installed SQL has this column of a related table. */
-    public boolean has(String suffix, String column) throws SQLException {
-        return exists(
-                "SELECT FROM pg_attribute WHERE attrelid = to_regclass(?) AND attname = ?",
-                table.related(suffix).sql(),
-                column);
-    }
-
-    /** Whether a related table exists and the role has this privilege on it. */
-    public boolean may(String privilege, String suffix) throws SQLException {
-        return exists(
-                "SELECT WHERE has_table_privilege(to_regclass(?), ?)",
-                table.related(suffix).sql(),
-                privilege);
+    /** Reads the catalog anew, because the scripts can be applied while the relay runs. */
+    public StoredTable probe(SupportingTable kind) throws SQLException {
+        return OutboxStore.probe(connection, table, kind);
     }
 
     /** Runs a transaction during which no other instance can acquire the shard. Fails if the lease is already lost. */

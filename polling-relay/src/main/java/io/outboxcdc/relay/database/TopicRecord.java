@@ -8,6 +8,8 @@ import java.util.List;
 import java.util.Map;
 import java.util.Set;
 
+import static io.outboxcdc.sql.internal.task.store.SupportingTable.RELAY_TOPIC;
+
 /**
  * The topics that each aggregate type was published to, in {@code outbox_relay_topic}. An entry is <em>lost</em> if Kafka no longer has
  * a topic with its id. Any number of instances may use it at once.
@@ -98,7 +100,7 @@ public record TopicRecord(Statements sql) {
     }
 
     private String table() {
-        return sql.table().related("relay_topic").sql();
+        return RELAY_TOPIC.sql(sql.table());
     }
 
     private static String[] topicsOf(List<Route> routes) {

@@ -6,6 +6,9 @@ import io.outboxcdc.relay.database.Statements;
 import java.sql.SQLException;
 import java.util.Optional;
 
+import static io.outboxcdc.sql.internal.task.store.SupportingTable.HELD;
+import static io.outboxcdc.sql.internal.task.store.SupportingTable.WAITING;
+
 /** Refuses to publish where that would strand held events, or let later ones overtake them. */
 public final class HoldChecks {
 
@@ -16,20 +19,20 @@ public final class HoldChecks {
 
     /** Returns the reason why this instance must not start, if there is one. */
     public static Optional<String> atStart(Statements sql, OutboxLayout layout, boolean holding) throws SQLException {
-        if (holding && !sql.may("INSERT", "held")) {
+        if (holding && !sql.probe(HELD).allows("INSERT")) {
             return Optional.of(
                     "HOLD_TABLES_MISSING: router.on.invalid.event=hold, the default, needs "
-                            + sql.table().related("held")
+                            + sql.table().related(HELD)
                             + " and privileges on it. Run outboxctl schema apply, or apply sql/55_holds.sql and then"
                             + " sql/65_polling.sql. To let later events overtake a dead letter, set router.on.invalid.event=dead-letter.");
         }
-        if (!isReadable(sql)) {
+        if (!sql.probe(HELD).isReadable()) {
             return Optional.empty();
         }
         if (!layout.takenOver()
                 && sql.exists("SELECT FROM {outbox_held} WHERE slot_name <> '' AND removed_step IS NULL")) {
             return Optional.of("HOLDS_REMAIN: a connector still holds aggregates in "
-                    + sql.table().related("waiting")
+                    + sql.table().related(WAITING)
                     + ", and the relay cannot release them. Run that connector until their dead letters are resolved.");
         }
         return !holding && sql.exists(HoldSql.ANY) ? Optional.of(REMAIN) : Optional.empty();
@@ -39,12 +42,8 @@ public final class HoldChecks {
      * Fails if the shard has held events. An instance without {@code hold} can acquire a shard from one that uses it.
      */
     public static void requireNone(Statements sql, int shards, int shard) throws SQLException {
-        if (isReadable(sql) && sql.exists(HoldSql.ANY_OF_SHARD, shards, shard)) {
+        if (sql.probe(HELD).isReadable() && sql.exists(HoldSql.ANY_OF_SHARD, shards, shard)) {
             throw new SQLException(REMAIN);
         }
-    }
-
-    private static boolean isReadable(Statements sql) throws SQLException {
-        return sql.has("held", "hold_key") && sql.may("SELECT", "held");
     }
 }

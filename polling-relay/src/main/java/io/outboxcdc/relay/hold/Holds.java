@@ -14,6 +14,8 @@ import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Set;
 
+import static io.outboxcdc.sql.internal.task.store.SupportingTable.HELD;
+
 /**
  * A shard's queues in {@code outbox_held}. A queue contains a key's dead letters and their followers, the later events
  * that wait for them. While a key has a queue, all its rows pass through it. A waiting row is parked outside the polled
@@ -135,9 +137,7 @@ public final class Holds {
                 holding.stream().map(Letter::blamesType).toArray(Boolean[]::new));
         if (!newKeys.isEmpty()) {
             // The limit applies to all shards together, so they check it one at a time.
-            sql.run(
-                    "SELECT pg_advisory_xact_lock(hashtext(?))",
-                    sql.table().related("held").sql());
+            sql.run("SELECT pg_advisory_xact_lock(hashtext(?))", HELD.sql(sql.table()));
             if (sql.exists(HoldSql.OVER_LIMIT, limit)) {
                 throw new HoldLimitException(rows.get(0).id(), limit);
             }

@@ -7,7 +7,7 @@ import io.outboxcdc.relay.database.ShardRows;
 import io.outboxcdc.relay.database.ShardTable;
 import io.outboxcdc.relay.database.Statements;
 import io.outboxcdc.relay.serve.RelayMetric;
-import io.outboxcdc.sql.internal.task.RowSecurity;
+import io.outboxcdc.sql.internal.task.store.RowSecurity;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;

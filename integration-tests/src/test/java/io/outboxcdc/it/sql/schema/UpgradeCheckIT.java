@@ -9,7 +9,8 @@ import io.outboxcdc.relay.database.Statements;
 import io.outboxcdc.relay.hold.HoldChecks;
 import io.outboxcdc.sql.SqlScripts;
 import io.outboxcdc.sql.TableName;
-import io.outboxcdc.sql.internal.task.UpgradeCheck;
+import io.outboxcdc.sql.internal.task.store.OutboxStore;
+import io.outboxcdc.sql.internal.task.store.UpgradeCheck;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -140,7 +141,8 @@ class UpgradeCheckIT extends EachPostgresVersion {
         List<String> problems = new ArrayList<>();
         try (Connection connection = database.connect(role)) {
             for (UpgradeCheck.Part part : UpgradeCheck.Part.values()) {
-                UpgradeCheck.ofSchema(connection, "public", "outbox", part).ifPresent(problems::add);
+                UpgradeCheck.ofSchema(OutboxStore.open(connection, TableName.OUTBOX), part)
+                        .ifPresent(problems::add);
             }
         }
         return problems;

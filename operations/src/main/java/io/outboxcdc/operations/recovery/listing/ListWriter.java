@@ -20,6 +20,8 @@ import java.util.List;
 import java.util.StringJoiner;
 import java.util.UUID;
 
+import static io.outboxcdc.sql.internal.task.store.SupportingTable.SLOT;
+
 /** Writes one recovery list, in the caller's transactions. Not thread-safe. */
 public final class ListWriter {
 
@@ -130,7 +132,7 @@ public final class ListWriter {
                 connection,
                 DESCRIBE,
                 outbox.id().sql(),
-                Sql.related(outbox.id(), "slot").sql(),
+                SLOT.sql(outbox.id()),
                 outbox.column(ColumnRole.ID).name(),
                 outbox.timeColumn().map(CatalogTable.Column::name).orElse(null),
                 publication,

@@ -13,6 +13,9 @@ import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 
+import static io.outboxcdc.sql.internal.task.store.SupportingTable.HELD;
+import static io.outboxcdc.sql.internal.task.store.SupportingTable.HOLD_READER;
+
 /** Divides undelivered events between a recovery and the connector's holds. It works on a copy of the hold tables, without payloads. */
 record HeldRows(SelectionScope scope, List<TableName> outboxes) {
     private static final String CREATE = """
@@ -68,9 +71,7 @@ record HeldRows(SelectionScope scope, List<TableName> outboxes) {
             Sql.execute(
                     connection,
                     COPY.formatted(
-                            Sql.related(outbox, "held").sql(),
-                            Sql.related(outbox, "hold_reader").sql(),
-                            HoldTables.ofSlots(List.of(scope.slot()))),
+                            HELD.sql(outbox), HOLD_READER.sql(outbox), HoldTables.ofSlots(List.of(scope.slot()))),
                     outboxes.indexOf(outbox),
                     scope.slot());
         }
@@ -81,7 +82,7 @@ record HeldRows(SelectionScope scope, List<TableName> outboxes) {
     /** Whether a task has started to hold for the slot, and the settings still let it. */
     boolean areInUse() throws SQLException {
         for (TableName outbox : outboxes) {
-            String reader = "SELECT FROM " + Sql.related(outbox, "hold_reader").sql() + " WHERE slot_name = ?";
+            String reader = "SELECT FROM " + HOLD_READER.sql(outbox) + " WHERE slot_name = ?";
             if (Sql.hasRows(scope.connection(), reader, scope.slot())) {
                 return scope.outbox().pipeline().mayHold();
             }

@@ -8,6 +8,8 @@ import java.sql.SQLException;
 import java.util.List;
 import java.util.Map;
 
+import static io.outboxcdc.sql.internal.task.store.SupportingTable.HELD;
+
 /** The entries of each outbox's hold table that a recovery deletes, because their events were released or are replayed. */
 public record HoldChanges(Map<TableName, List<Long>> deleted) {
     /** Deletes them in the caller's transaction. The connector must have been stopped before they were selected. */
@@ -15,7 +17,7 @@ public record HoldChanges(Map<TableName, List<Long>> deleted) {
         for (Map.Entry<TableName, List<Long>> outbox : deleted.entrySet()) {
             Sql.execute(
                     connection,
-                    "DELETE FROM " + Sql.related(outbox.getKey(), "held").sql() + " WHERE entry = ANY (?)",
+                    "DELETE FROM " + HELD.sql(outbox.getKey()) + " WHERE entry = ANY (?)",
                     connection.createArrayOf("bigint", outbox.getValue().toArray()));
         }
     }

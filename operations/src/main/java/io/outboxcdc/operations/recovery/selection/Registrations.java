@@ -5,6 +5,8 @@ import io.outboxcdc.pipeline.postgres.Sql;
 import io.outboxcdc.pipeline.postgres.slot.SlotRegistration;
 import io.outboxcdc.pipeline.postgres.slot.SlotRegistrations;
 import io.outboxcdc.sql.TableName;
+import io.outboxcdc.sql.internal.task.store.OutboxStore;
+import io.outboxcdc.sql.internal.task.store.StoredTable;
 
 import java.sql.SQLException;
 import java.time.Instant;
@@ -12,6 +14,9 @@ import java.time.OffsetDateTime;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
+
+import static io.outboxcdc.sql.internal.task.store.SupportingTable.SLOT;
+import static io.outboxcdc.sql.internal.task.store.SupportingTable.SLOT_LOG;
 
 /** What the {@code <outbox>_slot} tables say about the slot's past. An own table has none. */
 record Registrations(SelectionScope scope) {
@@ -31,12 +36,11 @@ record Registrations(SelectionScope scope) {
     Optional<Instant> completeSince(long position) throws SQLException {
         List<Instant> times = new ArrayList<>();
         for (TableName outbox : registered()) {
-            TableName log = Sql.related(outbox, "slot_log");
-            if (Sql.exists(scope.connection(), log, "to_lsn")) {
+            StoredTable log = OutboxStore.probe(scope.connection(), outbox, SLOT_LOG);
+            if (log.exists()) {
                 times.addAll(Sql.list(
                         scope.connection(),
-                        COMPLETE_SINCE.formatted(
-                                log.sql(), Sql.related(outbox, "slot").sql()),
+                        COMPLETE_SINCE.formatted(log.sql(), SLOT.sql(outbox)),
                         row -> row.getObject("since", OffsetDateTime.class).toInstant(),
                         scope.slot(),
                         position));
@@ -62,7 +66,7 @@ record Registrations(SelectionScope scope) {
         for (TableName outbox : registered()) {
             times.addAll(Sql.list(
                     scope.connection(),
-                    FIRST_REGISTERED.formatted(Sql.related(outbox, "slot").sql()),
+                    FIRST_REGISTERED.formatted(SLOT.sql(outbox)),
                     row -> row.getObject(1, OffsetDateTime.class).toInstant(),
                     scope.slot()));
         }
@@ -72,7 +76,7 @@ record Registrations(SelectionScope scope) {
     private List<TableName> registered() throws SQLException {
         List<TableName> outboxes = new ArrayList<>();
         for (TableName outbox : MappedTable.ids(scope.tables())) {
-            if (Sql.exists(scope.connection(), Sql.related(outbox, "slot"), "registered_lsn")) {
+            if (OutboxStore.probe(scope.connection(), outbox, SLOT).exists()) {
                 outboxes.add(outbox);
             }
         }

@@ -29,11 +29,10 @@ public record SlotRow(
             SELECT publication_name, registered_lsn - '0/0', registered_at,
                 (j ->> 'owes_events')::boolean OR (j ->> 'listed_at')::timestamptz = registered_at AND EXISTS (
                     SELECT FROM pg_replication_slots s WHERE s.slot_name = r.slot_name AND confirmed_flush_lsn > registered_lsn),
-                (d ->> 'delivered_lsn')::pg_lsn - '0/0', %s,
-                d #>> '{receipt,connector}', concat(d #>> '{receipt,cluster}'), (d #>> '{receipt,lsn}')::pg_lsn - '0/0',
-                (d #>> '{receipt,exactly_once}')::boolean, concat(d #>> '{receipt,loss}'), d ->> 'receipt'
-            FROM %s r, to_jsonb(r) j, LATERAL (SELECT CASE WHEN (j ->> 'delivered_at')::timestamptz > registered_at THEN j END) valid (d)
-            WHERE slot_name = ?""";
+                CASE WHEN (j ->> 'delivered_at')::timestamptz > registered_at THEN (j ->> 'delivered_lsn')::pg_lsn - '0/0' END, %s,
+                valid ->> 'connector', concat(valid ->> 'cluster'), (valid ->> 'lsn')::pg_lsn - '0/0',
+                (valid ->> 'exactly_once')::boolean, concat(valid ->> 'loss'), valid::text
+            FROM %s r, to_jsonb(r) j, LATERAL (SELECT %s) AS checked (valid) WHERE slot_name = ?""";
 
     private static final String MOVED_ON_PURPOSE = """
             EXISTS (SELECT FROM %s l JOIN pg_replication_slots USING (slot_name)
@@ -48,7 +47,7 @@ public record SlotRow(
     public static Optional<SlotRow> read(Connection connection, String registry, Optional<String> log, String slot)
             throws SQLException {
         String moved = log.map(name -> MOVED_ON_PURPOSE.formatted(name)).orElse("false");
-        return Jdbc.first(connection, READ.formatted(moved, registry), SlotRow::of, slot);
+        return Jdbc.first(connection, READ.formatted(moved, registry, Receipt.IF_VALID), SlotRow::of, slot);
     }
 
     /** Whether the slot reached this position by being read, rather than by being advanced or recreated. */
@@ -72,9 +71,7 @@ public record SlotRow(
     }
 
     private static SlotRow of(ResultSet row) throws SQLException {
-        // Ignore a receipt for another position. An older plugin updates the position, but leaves its predecessor's
-        // receipt.
-        Optional<Receipt> receipt = row.getString(7) == null || row.getLong(9) != row.getLong(5)
+        Optional<Receipt> receipt = row.getString(7) == null
                 ? Optional.empty()
                 : Optional.of(new Receipt(
                         row.getString(7),

@@ -84,11 +84,6 @@ public final class CatalogReader {
         return Sql.list(connection, with + CatalogSql.COLUMNS, CatalogReader::column, "", new long[] {oid});
     }
 
-    /** Whether the table exists and this role may select all its columns. */
-    public boolean isReadable(TableName id) throws SQLException {
-        return Sql.hasRows(connection, CatalogSql.READABLE, id.schema(), id.table());
-    }
-
     /** The tables that were added to a publication by name. */
     public List<TableName> publishedTables(String publication) throws SQLException {
         return Sql.list(

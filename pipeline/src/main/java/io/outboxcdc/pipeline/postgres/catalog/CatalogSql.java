@@ -1,5 +1,8 @@
 package io.outboxcdc.pipeline.postgres.catalog;
 
+import static io.outboxcdc.sql.internal.task.store.SupportingTable.SHARD;
+import static io.outboxcdc.sql.internal.task.store.SupportingTable.SLOT;
+
 /**
  * Catalog queries. They need no privileges and wait for no table lock, which rules out {@code to_regclass},
  * {@code pg_partition_tree} and {@code pg_publication_tables}.
@@ -10,11 +13,6 @@ final class CatalogSql {
             SELECT r.rolcanlogin, r.rolreplication OR r.rolsuper OR EXISTS (
                 SELECT FROM pg_roles m WHERE m.rolname = 'rds_replication' AND pg_has_role(r.oid, m.oid, 'MEMBER'))
             FROM pg_roles r WHERE r.rolname = ?
-            """;
-
-    static final String READABLE = """
-            SELECT FROM pg_class c JOIN pg_namespace n ON n.oid = c.relnamespace
-            WHERE n.nspname = ? AND c.relname = ? AND has_schema_privilege(n.oid, 'USAGE') AND has_table_privilege(c.oid, 'SELECT')
             """;
 
     static final String PUBLISHED = """
@@ -91,11 +89,8 @@ final class CatalogSql {
                     WHEN EXISTS (SELECT FROM pg_locks WHERE relation = c.oid AND mode = 'AccessExclusiveLock')
                         THEN '(unreadable while the table is locked)'
                     ELSE pg_get_expr(m.prqual, c.oid) END AS row_filter,
-                EXISTS (SELECT FROM pg_attribute a, pg_class s
-                    WHERE a.attrelid = c.oid AND a.attname = 'published_at' AND NOT a.atthasdef
-                        AND s.relname = (c.relname || '_shard')::name AND s.relnamespace = c.relnamespace AND s.oid <> c.oid) AS of_relay,
-                EXISTS (SELECT FROM pg_class s JOIN pg_attribute ON attrelid = s.oid AND attname = 'registered_lsn'
-                    WHERE s.relname = (c.relname || '_slot')::name AND s.relnamespace = c.relnamespace) AS has_registry,
+                %s AND EXISTS (SELECT FROM pg_attribute WHERE attrelid = c.oid AND attname = 'published_at' AND NOT atthasdef) AS of_relay,
+                %s AS has_registry,
                 c.relreplident = 'f' OR EXISTS (SELECT FROM pg_index i WHERE i.indrelid = c.oid
                     AND (i.indisreplident OR i.indisprimary AND c.relreplident = 'd')) AS has_identity,
                 ARRAY(SELECT DISTINCT CASE grantee WHEN 0 THEN 'PUBLIC' ELSE pg_get_userbyid(grantee)::text END
@@ -104,7 +99,7 @@ final class CatalogSql {
                     WHERE grantee <> c.relowner AND privilege_type IN ('SELECT', 'INSERT') ORDER BY 1) AS grantees
             FROM pg_class c LEFT JOIN members m ON m.prrelid = c.oid AND m.prpubid = (SELECT oid FROM pub)
             WHERE c.oid = ANY (?::oid[]) ORDER BY c.relnamespace, c.relname
-            """;
+            """.formatted(SHARD.existsSql("c"), SLOT.existsSql("c"));
 
     static final String COLUMNS = """
             SELECT a.attrelid, a.attname, format_type(coalesce(nullif(t.typbasetype, 0), t.oid), NULL) AS type, t.typcategory,

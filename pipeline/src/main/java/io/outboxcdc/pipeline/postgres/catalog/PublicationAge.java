@@ -2,12 +2,15 @@ package io.outboxcdc.pipeline.postgres.catalog;
 
 import io.outboxcdc.pipeline.postgres.Sql;
 import io.outboxcdc.pipeline.postgres.catalog.Catalog.Publication;
-import io.outboxcdc.sql.TableName;
+import io.outboxcdc.sql.internal.task.store.OutboxStore;
+import io.outboxcdc.sql.internal.task.store.StoredTable;
 
 import java.sql.Connection;
 import java.sql.SQLException;
 import java.util.List;
 import java.util.Optional;
+
+import static io.outboxcdc.sql.internal.task.store.SupportingTable.SLOT;
 
 /**
  * Checks whether a publication is newer than its slot. The indication is that the slot's {@code catalog_xmin} precedes the
@@ -16,9 +19,8 @@ import java.util.Optional;
  */
 final class PublicationAge {
 
-    private static final String REGISTRY = """
-            SELECT FROM pg_attribute WHERE attrelid = to_regclass(?) AND attname = 'owes_events'
-                AND NOT EXISTS (SELECT FROM pg_locks WHERE relation = attrelid AND mode = 'AccessExclusiveLock')""";
+    private static final String LOCKED =
+            "SELECT FROM pg_locks WHERE relation = to_regclass(?) AND mode = 'AccessExclusiveLock'";
 
     /**
      * Whether the slot was registered after the publication last changed, with no replay pending. That shows the publication to
@@ -46,9 +48,10 @@ final class PublicationAge {
     static Publication review(Publication found, Connection connection, String slot, List<CatalogTable> tables)
             throws SQLException {
         for (CatalogTable table : tables) {
-            TableName registry = Sql.related(table.id(), "slot");
-            if (new CatalogReader(connection).isReadable(registry)
-                    && Sql.hasRows(connection, REGISTRY, registry.sql())) {
+            StoredTable registry = OutboxStore.probe(connection, table.id(), SLOT);
+            if (registry.isReadable()
+                    && registry.has("owes_events")
+                    && !Sql.hasRows(connection, LOCKED, registry.sql())) {
                 Optional<Boolean> later = Sql.first(
                         connection,
                         REGISTERED_LATER.formatted(registry.sql()),

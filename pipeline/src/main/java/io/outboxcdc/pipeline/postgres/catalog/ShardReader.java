@@ -7,6 +7,8 @@ import io.outboxcdc.sql.TableName;
 import io.outboxcdc.sql.internal.task.Lsn;
 import io.outboxcdc.sql.internal.task.ShardNames;
 import io.outboxcdc.sql.internal.task.SlotRow;
+import io.outboxcdc.sql.internal.task.store.OutboxStore;
+import io.outboxcdc.sql.internal.task.store.SlotTable;
 
 import java.sql.Connection;
 import java.sql.ResultSet;
@@ -139,14 +141,10 @@ public record ShardReader(Connection connection) {
         Optional<Long> confirmed =
                 slot.map(found -> found.confirmed().map(Lsn::position).orElse(0L));
         for (TableName table : tables) {
-            TableName registry = Sql.related(table, "slot");
-            if (new CatalogReader(connection).isReadable(registry)) {
+            SlotTable slots = OutboxStore.slots(connection, table);
+            if (slots.registry().isReadable()) {
                 boolean wasRead = Sql.isTrue(connection, WAS_READ, shard.slot(), closedAt, shard.base());
-                return SlotRow.isDrained(
-                        SlotRow.read(connection, registry.sql(), Optional.empty(), shard.slot()),
-                        cutover,
-                        confirmed,
-                        wasRead);
+                return SlotRow.isDrained(slots.row(shard.slot()), cutover, confirmed, wasRead);
             }
         }
         return confirmed.orElse(0L) >= cutover;

@@ -2,9 +2,10 @@ package io.outboxcdc.pipeline.postgres.slot;
 
 import io.outboxcdc.pipeline.postgres.AdvisoryLock;
 import io.outboxcdc.pipeline.postgres.Sql;
-import io.outboxcdc.pipeline.postgres.catalog.CatalogReader;
 import io.outboxcdc.sql.TableName;
 import io.outboxcdc.sql.internal.task.SqlTransactions;
+import io.outboxcdc.sql.internal.task.store.OutboxStore;
+import io.outboxcdc.sql.internal.task.store.StoredTable;
 
 import java.sql.Connection;
 import java.sql.SQLException;
@@ -13,6 +14,8 @@ import java.util.Comparator;
 import java.util.List;
 import java.util.Optional;
 import java.util.regex.Pattern;
+
+import static io.outboxcdc.sql.internal.task.store.SupportingTable.SLOT;
 
 /**
  * When a recovery last accounted for every row of a slot's outboxes, and up to which transaction any comparison has. The mark is a
@@ -71,15 +74,15 @@ public record ComparisonMark(Connection connection, String slot) {
     public void writeCompared(TableName outbox, long before) throws SQLException {
         if (registered(outbox).isPresent()) {
             String update = "UPDATE %s SET compared_xid = greatest(compared_xid, ?) WHERE slot_name = ?";
-            Sql.execute(connection, update.formatted(Sql.related(outbox, "slot").sql()), before, slot);
+            Sql.execute(connection, update.formatted(SLOT.sql(outbox)), before, slot);
         } else {
             replaceLine(outbox, comparedPrefix(), Long.toString(before));
         }
     }
 
     private Optional<Long> registered(TableName outbox) throws SQLException {
-        TableName registry = Sql.related(outbox, "slot");
-        if (!new CatalogReader(connection).isReadable(registry) || !Sql.exists(connection, registry, "compared_xid")) {
+        StoredTable registry = OutboxStore.probe(connection, outbox, SLOT);
+        if (!registry.isReadable() || !registry.has("compared_xid")) {
             return Optional.empty();
         }
         String query = "SELECT compared_xid FROM " + registry.sql() + " WHERE slot_name = ?";

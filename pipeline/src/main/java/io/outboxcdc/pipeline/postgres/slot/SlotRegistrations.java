@@ -1,10 +1,9 @@
 package io.outboxcdc.pipeline.postgres.slot;
 
 import io.outboxcdc.pipeline.postgres.AdvisoryLock;
-import io.outboxcdc.pipeline.postgres.Sql;
-import io.outboxcdc.pipeline.postgres.catalog.CatalogReader;
 import io.outboxcdc.sql.TableName;
-import io.outboxcdc.sql.internal.task.SlotRow;
+import io.outboxcdc.sql.internal.task.store.OutboxStore;
+import io.outboxcdc.sql.internal.task.store.SlotTable;
 
 import java.sql.Connection;
 import java.sql.SQLException;
@@ -18,20 +17,15 @@ public final class SlotRegistrations {
     /** Empty if the slot is not registered, or this role cannot read a registry. */
     public static Optional<SlotRegistration> read(Connection connection, TableName outbox, String slot)
             throws SQLException {
-        CatalogReader catalog = new CatalogReader(connection);
-        TableName registry = Sql.related(outbox, "slot");
-        TableName log = Sql.related(outbox, "slot_log");
-        if (!catalog.isReadable(registry)) {
-            return Optional.empty();
-        }
+        SlotTable slots = OutboxStore.slots(connection, outbox);
+        return slots.registry().isReadable() ? require(slots, slot) : Optional.empty();
+    }
+
+    /** Fails if the registry is unreadable. */
+    public static Optional<SlotRegistration> require(SlotTable slots, String slot) throws SQLException {
         // Check the recovery lock before reading the slot's row, because a recovery updates the row before it releases
         // the lock.
-        boolean recovering = AdvisoryLock.slotRecovery(slot).isHeld(connection);
-        return SlotRow.read(
-                        connection,
-                        registry.sql(),
-                        catalog.isReadable(log) ? Optional.of(log.sql()) : Optional.empty(),
-                        slot)
-                .map(row -> new SlotRegistration(row, recovering));
+        boolean recovering = AdvisoryLock.slotRecovery(slot).isHeld(slots.connection());
+        return slots.requireRow(slot).map(row -> new SlotRegistration(row, recovering));
     }
 }

@@ -6,6 +6,8 @@ import io.outboxcdc.sql.TableName;
 import java.sql.Connection;
 import java.sql.SQLException;
 
+import static io.outboxcdc.sql.internal.task.store.SupportingTable.AUDIT_EVENT;
+
 /**
  * SQL for one pipeline's rows of {@code outbox_audit_event}.
  *
@@ -17,7 +19,7 @@ public record AuditFindingsTable(TableName home, String pipeline) {
     public static final String OPEN = "state IN ('missing', 'unverified')";
 
     public String name() {
-        return Sql.related(home, "audit_event").sql();
+        return AUDIT_EVENT.sql(home);
     }
 
     /** A FROM clause for the findings that meet a condition. */

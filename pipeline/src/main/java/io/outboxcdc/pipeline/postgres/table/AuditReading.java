@@ -2,10 +2,10 @@ package io.outboxcdc.pipeline.postgres.table;
 
 import io.outboxcdc.pipeline.model.Shard;
 import io.outboxcdc.pipeline.postgres.Sql;
-import io.outboxcdc.pipeline.postgres.catalog.CatalogReader;
 import io.outboxcdc.sql.TableName;
-import io.outboxcdc.sql.internal.task.RowSecurity;
-import io.outboxcdc.sql.internal.task.UpgradeCheck;
+import io.outboxcdc.sql.internal.task.store.OutboxStore;
+import io.outboxcdc.sql.internal.task.store.RowSecurity;
+import io.outboxcdc.sql.internal.task.store.UpgradeCheck;
 
 import java.sql.Connection;
 import java.sql.SQLException;
@@ -15,14 +15,15 @@ import java.util.Comparator;
 import java.util.List;
 import java.util.Optional;
 
+import static io.outboxcdc.sql.internal.task.store.SupportingTable.AUDIT_EVENT;
+import static io.outboxcdc.sql.internal.task.store.SupportingTable.AUDIT_MARK;
+import static io.outboxcdc.sql.internal.task.store.SupportingTable.AUDIT_STATE;
+
 /** Reads the tables of {@code 57_audit.sql}, so that {@code status} needs no connection to the monitor that audits. */
 public final class AuditReading {
 
     private static final String NOT_INSTALLED =
             "the tables of sql/57_audit.sql are missing, or this role cannot read them";
-
-    /** Matches the suffixes of the audit's tables. */
-    public static final String TABLES = "_audit_(state|mark|event)";
 
     private static final String PROGRESS = """
             SELECT (SELECT taken_at FROM %2$s WHERE pipeline = s.pipeline ORDER BY before_xid LIMIT 1),
@@ -48,21 +49,18 @@ public final class AuditReading {
     public static Optional<TableName> home(Connection connection, List<TableName> outboxes, String slot)
             throws SQLException {
         List<TableName> installed = new ArrayList<>();
-        CatalogReader catalog = new CatalogReader(connection);
+
         for (TableName outbox :
                 outboxes.stream().sorted(Comparator.comparing(TableName::sql)).toList()) {
-            TableName state = Sql.related(outbox, "audit_state");
-            if (Sql.exists(connection, state, "routed_xid")
-                    && catalog.isReadable(state)
-                    && catalog.isReadable(Sql.related(outbox, "audit_mark"))
-                    && catalog.isReadable(Sql.related(outbox, "audit_event"))
-                    && outdated(connection, outbox).isEmpty()) {
+            OutboxStore store = OutboxStore.open(connection, outbox);
+            if (store.canRead(AUDIT_STATE, AUDIT_MARK, AUDIT_EVENT)
+                    && UpgradeCheck.ofSchema(store, UpgradeCheck.Part.AUDIT).isEmpty()) {
                 installed.add(outbox);
             }
         }
         if (installed.size() > 1) {
             for (TableName outbox : installed) {
-                String state = Sql.related(outbox, "audit_state").sql();
+                String state = AUDIT_STATE.sql(outbox);
                 if (Sql.isTrue(
                         connection,
                         "EXISTS (SELECT FROM " + state + " WHERE pipeline = ?)",
@@ -86,13 +84,13 @@ public final class AuditReading {
     }
 
     private static Optional<String> outdated(Connection connection, TableName outbox) throws SQLException {
-        return UpgradeCheck.ofSchema(connection, outbox.schema(), outbox.table(), UpgradeCheck.Part.AUDIT);
+        return UpgradeCheck.ofSchema(OutboxStore.open(connection, outbox), UpgradeCheck.Part.AUDIT);
     }
 
-    /** The problem and its fix, if row-level security can hide rows of the tables with these suffixes. */
-    public static Optional<String> hiddenRows(Connection connection, TableName outbox, String suffixes)
+    /** The problem and its fix, if row-level security can hide rows of these tables. */
+    public static Optional<String> hiddenRows(Connection connection, TableName outbox, RowSecurity.Tables tables)
             throws SQLException {
-        return RowSecurity.find(connection, outbox.schema(), outbox.table(), suffixes, null).stream()
+        return RowSecurity.find(connection, outbox, tables, null).stream()
                 .filter(RowSecurity::hidesRows)
                 .map(found -> found.problem() + ". " + found.policyFix())
                 .findFirst();
@@ -103,17 +101,17 @@ public final class AuditReading {
         if (home.isEmpty()) {
             return AuditFacts.notAudited(whyNoHome(connection, outboxes));
         }
-        Optional<String> hidden = hiddenRows(connection, home.get(), TABLES);
+        Optional<String> hidden = hiddenRows(connection, home.get(), RowSecurity.Tables.FOR_FINDINGS);
         if (hidden.isPresent()) {
             return AuditFacts.notAudited(hidden.get());
         }
         String pipeline = Shard.of(slot).base();
-        String state = Sql.related(home.get(), "audit_state").sql();
+        String state = AUDIT_STATE.sql(home.get());
         AuditFindingsTable findings = new AuditFindingsTable(home.get(), pipeline);
         // Read the checkpoint before the findings, so that it is never shown without those that were stored with it.
         Optional<AuditFacts.Progress> progress = Sql.first(
                 connection,
-                PROGRESS.formatted(state, Sql.related(home.get(), "audit_mark").sql()),
+                PROGRESS.formatted(state, AUDIT_MARK.sql(home.get())),
                 row -> new AuditFacts.Progress(
                         row.getObject(1, OffsetDateTime.class).toInstant(),
                         Math.max(0, row.getDouble(2)),

@@ -14,16 +14,19 @@ import java.util.Optional;
 import java.util.function.Predicate;
 import java.util.stream.Collectors;
 
+import static io.outboxcdc.sql.internal.task.store.SupportingTable.HELD;
+import static io.outboxcdc.sql.internal.task.store.SupportingTable.WAITING;
+
 /** The outboxes of a pipeline that have the tables of {@code 55_holds.sql}. */
 public record HoldTables(List<TableName> outboxes) {
 
     private static final String FIND = """
-            SELECT nspname, left(relname, -8) FROM pg_class c
+            SELECT nspname, left(relname, -length('%1$s')) FROM pg_class c
             JOIN pg_namespace n ON n.oid = relnamespace JOIN pg_attribute ON attrelid = c.oid AND attname = 'releasing'
-            WHERE relkind = 'v' AND right(relname, 8) = '_waiting'
+            WHERE relkind = 'v' AND right(relname, length('%1$s')) = '%1$s'
               AND (? OR has_schema_privilege(n.oid, 'USAGE') AND has_table_privilege(c.oid, 'SELECT') OR EXISTS (
-                SELECT FROM pg_class held WHERE (held.relnamespace, held.relname) = (n.oid, (left(c.relname, -8) || '_held')::name)
-                  AND pg_relation_size(held.oid) > 0))""";
+                SELECT FROM pg_class held WHERE (held.relnamespace, held.relname) = (n.oid, (left(c.relname, -length('%1$s')) || '%2$s')::name)
+                  AND pg_relation_size(held.oid) > 0))""".formatted(WAITING.suffix(), HELD.suffix());
 
     private static final String LIST = """
             SELECT aggregate_id, coalesce(string_agg(DISTINCT nullif(aggregate_type, ''), ', '), ''),
@@ -52,9 +55,8 @@ public record HoldTables(List<TableName> outboxes) {
     /** The same among known outboxes, without a scan of the catalog. */
     public static HoldTables of(Connection connection, Collection<TableName> outboxes, boolean holds)
             throws SQLException {
-        String[] views = outboxes.stream()
-                .map(outbox -> Sql.related(outbox, "waiting").table())
-                .toArray(String[]::new);
+        String[] views =
+                outboxes.stream().map(outbox -> WAITING.nameBeside(outbox)).toArray(String[]::new);
         List<TableName> found = Sql.list(
                 connection,
                 FIND + " AND relname = ANY (?::name[])",
@@ -79,7 +81,7 @@ public record HoldTables(List<TableName> outboxes) {
     /** A subquery for these slots' rows of {@code outbox_waiting}, over all outboxes. There must be at least one outbox. */
     public String waiting(List<String> slots) {
         return outboxes.stream()
-                .map(outbox -> "SELECT * FROM " + Sql.related(outbox, "waiting").sql() + " WHERE " + ofSlots(slots))
+                .map(outbox -> "SELECT * FROM " + WAITING.sql(outbox) + " WHERE " + ofSlots(slots))
                 .collect(Collectors.joining(" UNION ALL ", "(", ")"));
     }
 

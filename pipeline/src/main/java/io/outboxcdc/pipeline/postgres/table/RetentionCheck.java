@@ -5,10 +5,15 @@ import io.outboxcdc.pipeline.model.Shard;
 import io.outboxcdc.pipeline.postgres.Sql;
 import io.outboxcdc.pipeline.postgres.catalog.CatalogReader;
 import io.outboxcdc.sql.TableName;
+import io.outboxcdc.sql.internal.task.store.OutboxStore;
 
 import java.sql.Connection;
 import java.sql.SQLException;
 import java.util.List;
+
+import static io.outboxcdc.sql.internal.task.store.SupportingTable.PARTITION;
+import static io.outboxcdc.sql.internal.task.store.SupportingTable.SLOT;
+import static io.outboxcdc.sql.internal.task.store.SupportingTable.UPKEEP;
 
 /** Finds stuck retention, which raises no error while the outbox grows. It skips the tables that the role cannot read. */
 record RetentionCheck(Connection connection, TableName outbox) {
@@ -46,12 +51,12 @@ record RetentionCheck(Connection connection, TableName outbox) {
 
     /** Returns the findings. It omits faults of {@code slot} and its shards, which have their own findings and alerts. */
     List<Finding> run(String slot) throws SQLException {
-        if (!isReadable("slot") || !isReadable("upkeep")) {
+        if (!OutboxStore.open(connection, outbox).canRead(SLOT, UPKEEP)) {
             return List.of();
         }
         List<RegisteredSlot> registered = Sql.list(
                 connection,
-                REGISTERED_SLOTS.formatted(sql("slot")),
+                REGISTERED_SLOTS.formatted(SLOT.sql(outbox)),
                 row -> new RegisteredSlot(row.getString(1), row.getString(2)));
         if (registered.isEmpty() && new CatalogReader(connection).slot(slot).isPresent()) {
             return List.of(blocked(
@@ -68,10 +73,10 @@ record RetentionCheck(Connection connection, TableName outbox) {
 
     private List<String> oldestOverdue() throws SQLException {
         if (Sql.isTrue(connection, OLDEST_ROW_IS_READABLE, outbox.sql())) {
-            return Sql.texts(connection, OVERDUE_ROW.formatted(outbox.sql(), sql("upkeep")));
+            return Sql.texts(connection, OVERDUE_ROW.formatted(outbox.sql(), UPKEEP.sql(outbox)));
         }
-        return isReadable("partition")
-                ? Sql.texts(connection, OVERDUE_PARTITION.formatted(sql("partition"), sql("upkeep")))
+        return OutboxStore.probe(connection, outbox, PARTITION).isReadable()
+                ? Sql.texts(connection, OVERDUE_PARTITION.formatted(PARTITION.sql(outbox), UPKEEP.sql(outbox)))
                 : List.of();
     }
 
@@ -79,7 +84,7 @@ record RetentionCheck(Connection connection, TableName outbox) {
         return blocked(
                 "the registered slot " + slot.name + " " + slot.problem,
                 "If a connector of this database needs that slot, follow docs/how-to/recover-and-fail-over.md#recover-a-slot. If it is retired, or this"
-                        + " database is a copy: DELETE FROM " + sql("slot") + " WHERE slot_name = "
+                        + " database is a copy: DELETE FROM " + SLOT.sql(outbox) + " WHERE slot_name = "
                         + Sql.literal(slot.name) + ";");
     }
 
@@ -98,13 +103,5 @@ record RetentionCheck(Connection connection, TableName outbox) {
                 "table " + outbox.unquoted() + " still has " + oldest + ", which expired over a day ago",
                 "Run outboxctl maintain for this outbox, which removes it or prints the reason."
                         + " Then schedule maintenance; see docs/how-to/maintain.md#retention.");
-    }
-
-    private boolean isReadable(String suffix) throws SQLException {
-        return new CatalogReader(connection).isReadable(Sql.related(outbox, suffix));
-    }
-
-    private String sql(String suffix) {
-        return Sql.related(outbox, suffix).sql();
     }
 }

@@ -4,12 +4,28 @@ import io.outboxcdc.pipeline.check.finding.CommandHints;
 import io.outboxcdc.pipeline.check.finding.Finding;
 import io.outboxcdc.pipeline.postgres.Sql;
 import io.outboxcdc.sql.TableName;
+import io.outboxcdc.sql.internal.task.store.OutboxStore;
+import io.outboxcdc.sql.internal.task.store.SupportingTable;
 
 import java.sql.Connection;
 import java.sql.SQLException;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
+
+import static io.outboxcdc.sql.internal.task.store.SupportingTable.AUDIT_EVENT;
+import static io.outboxcdc.sql.internal.task.store.SupportingTable.AUDIT_MARK;
+import static io.outboxcdc.sql.internal.task.store.SupportingTable.AUDIT_STATE;
+import static io.outboxcdc.sql.internal.task.store.SupportingTable.KEPT_COPY;
+import static io.outboxcdc.sql.internal.task.store.SupportingTable.KEPT_ROW;
+import static io.outboxcdc.sql.internal.task.store.SupportingTable.LARGE_ROW;
+import static io.outboxcdc.sql.internal.task.store.SupportingTable.LETTER_SCAN;
+import static io.outboxcdc.sql.internal.task.store.SupportingTable.PARTITION;
+import static io.outboxcdc.sql.internal.task.store.SupportingTable.RETENTION_MARK;
+import static io.outboxcdc.sql.internal.task.store.SupportingTable.SCHEMA_VERSION;
+import static io.outboxcdc.sql.internal.task.store.SupportingTable.SLOT;
+import static io.outboxcdc.sql.internal.task.store.SupportingTable.SLOT_LOG;
+import static io.outboxcdc.sql.internal.task.store.SupportingTable.UPKEEP;
 
 /**
  * Finds the supporting tables that were dropped, typically by a tool that makes a database match its models. Such a tool leaves the
@@ -22,29 +38,23 @@ public final class SupportingTables {
     /** A table that a script has created, and that no longer exists. */
     public record Missing(String script, TableName table) {}
 
-    /** A script creates these tables, and this function. The names are suffixes. */
-    private record Script(String name, String function, List<String> tables) {}
+    /** A script creates these tables, and this function. The function is named by its suffix. */
+    private record Script(String name, String function, List<SupportingTable> tables) {}
 
-    private static final Script VERSIONS = new Script("15_event_rules.sql", "record_script", List.of("schema_version"));
+    private static final Script VERSIONS = new Script("15_event_rules.sql", "record_script", List.of(SCHEMA_VERSION));
 
     private static final List<Script> SCRIPTS = List.of(
             VERSIONS,
-            new Script("20_outbox.sql", "lock", List.of("slot", "slot_log")),
+            new Script("20_outbox.sql", "lock", List.of(SLOT, SLOT_LOG)),
             new Script(
-                    "25_upkeep.sql",
-                    "delete_old",
-                    List.of("upkeep", "retention_mark", "kept_row", "large_row", "letter_scan")),
-            new Script("25_upkeep.sql", "keep_only_copy", List.of("kept_copy")),
-            new Script("26_partitions.sql", "drop_partitions", List.of("partition")),
-            new Script("57_audit.sql", "replay_count", List.of("audit_state", "audit_mark", "audit_event")));
+                    "25_upkeep.sql", "delete_old", List.of(UPKEEP, RETENTION_MARK, KEPT_ROW, LARGE_ROW, LETTER_SCAN)),
+            new Script("25_upkeep.sql", "keep_only_copy", List.of(KEPT_COPY)),
+            new Script("26_partitions.sql", "drop_partitions", List.of(PARTITION)),
+            new Script("57_audit.sql", "replay_count", List.of(AUDIT_STATE, AUDIT_MARK, AUDIT_EVENT)));
 
     private static final String FUNCTIONS = """
             SELECT suffix FROM unnest(?::text[]) AS suffix WHERE EXISTS (
                 SELECT FROM pg_proc JOIN pg_namespace n ON n.oid = pronamespace WHERE nspname = ? AND proname = (?::text || '_' || suffix)::name)""";
-
-    private static final String ABSENT_TABLES = """
-            SELECT suffix FROM unnest(?::text[]) AS suffix WHERE NOT EXISTS (
-                SELECT FROM pg_class JOIN pg_namespace n ON n.oid = relnamespace WHERE nspname = ? AND relname = (?::text || '_' || suffix)::name)""";
 
     /** The scripts cannot derive this setting, because an outbox can also have partitions of the user's own. */
     private static final String PARTITION_BY = """
@@ -61,14 +71,12 @@ public final class SupportingTables {
         if (!functions.contains(VERSIONS.function())) {
             return List.of();
         }
-        String[] tables =
-                SCRIPTS.stream().flatMap(script -> script.tables().stream()).toArray(String[]::new);
-        List<String> absent = Sql.texts(connection, ABSENT_TABLES, tables, outbox.schema(), outbox.table());
+        OutboxStore store = OutboxStore.open(connection, outbox);
         List<Missing> missing = new ArrayList<>();
         for (Script script : SCRIPTS) {
-            for (String suffix : script.tables()) {
-                if (functions.contains(script.function()) && absent.contains(suffix)) {
-                    missing.add(new Missing(script.name(), Sql.related(outbox, suffix)));
+            for (SupportingTable kind : script.tables()) {
+                if (functions.contains(script.function()) && !store.table(kind).exists()) {
+                    missing.add(new Missing(script.name(), outbox.related(kind)));
                 }
             }
         }
@@ -82,7 +90,7 @@ public final class SupportingTables {
         if (names.isEmpty()) {
             return Optional.empty();
         }
-        String settings = names.contains(Sql.related(outbox, "upkeep").table())
+        String settings = names.contains(UPKEEP.nameBeside(outbox))
                 ? String.join("", Sql.texts(connection, PARTITION_BY, outbox.sql()))
                 : "";
         return Optional.of(Finding.error(

@@ -1,7 +1,7 @@
 package io.outboxcdc.router.internal.connector.continuity;
 
 import io.debezium.relational.TableId;
-import io.outboxcdc.router.internal.connector.continuity.RegistryTables.Names;
+import io.outboxcdc.router.internal.connector.continuity.RegistryTables.Registry;
 import io.outboxcdc.sql.internal.task.ShardNames;
 import io.outboxcdc.sql.internal.task.SlotRow;
 import org.apache.kafka.common.config.ConfigException;
@@ -54,7 +54,7 @@ record InstallationCheck(Session session, StreamSettings settings, CaptureSettin
                     "publication.name is %s, which would skip events of slot %s. Set publication.name to the installed value, %s."
                             .formatted(settings.publication(), settings.slot(), installed));
         }
-        for (Names outbox : registry.outboxes()) {
+        for (Registry outbox : registry.outboxes()) {
             boolean excludesOwnOutbox = !passesFilters(outbox.table()) && listsConfiguredSlot(outbox);
             // That can be intended, if the connector captures other tables or logical messages.
             if (excludesOwnOutbox && !capture.mayWantMessages() && captured().isEmpty()) {
@@ -77,7 +77,8 @@ record InstallationCheck(Session session, StreamSettings settings, CaptureSettin
             return true;
         }
         // Any other publication may be the operator's choice, unless it offers the connector nothing.
-        List<TableId> outboxes = registry.outboxes().stream().map(Names::table).toList();
+        List<TableId> outboxes =
+                registry.outboxes().stream().map(Registry::table).toList();
         return !capture.mayWantMessages()
                 && published().stream().noneMatch(table -> outboxes.contains(table) || passesFilters(table));
     }
@@ -90,12 +91,12 @@ record InstallationCheck(Session session, StreamSettings settings, CaptureSettin
                     "slot.name is %s, which belongs to database %s. Correct database.dbname, or choose another slot.name."
                             .formatted(settings.slot(), elsewhere.get(0)));
         }
-        for (Names outbox : registry.outboxes()) {
+        for (Registry outbox : registry.outboxes()) {
             if (!passesFilters(outbox.table()) || !isOrWillBePublished(outbox.table())) {
                 continue;
             }
             for (String slot : session.list(
-                    INSTALLED_SLOTS.formatted(outbox.slots()), row -> row.getString(1), settings.publication())) {
+                    INSTALLED_SLOTS.formatted(outbox.slots().sql()), row -> row.getString(1), settings.publication())) {
                 // The connector's own slot counts even if it is active, because its last WAL sender may linger.
                 boolean ownSlot = wasLastReadByThisConnector(slot, kafkaCluster);
                 // An inactive slot has no other reader, except on a standby, where a slot's copy is always inactive.
@@ -138,9 +139,8 @@ record InstallationCheck(Session session, StreamSettings settings, CaptureSettin
         return settings.captures().test(table);
     }
 
-    private boolean listsConfiguredSlot(Names outbox) throws SQLException {
-        return SlotRow.read(session.jdbc(), outbox.slots(), outbox.log(), settings.slot())
-                .isPresent();
+    private boolean listsConfiguredSlot(Registry outbox) throws SQLException {
+        return outbox.on(session).row(settings.slot()).isPresent();
     }
 
     /** Without an include list, the connector may be meant for other tables, whatever Debezium would publish. */

@@ -59,6 +59,10 @@ public record Session(Connection jdbc) implements AutoCloseable {
         return list(sql, mapper, parameters).get(0);
     }
 
+    public boolean exists(String query, Object... parameters) throws SQLException {
+        return one("SELECT EXISTS (" + query + ")", row -> row.getBoolean(1), parameters);
+    }
+
     public void execute(String sql, Object... parameters) throws SQLException {
         Jdbc.execute(jdbc, sql, parameters);
     }

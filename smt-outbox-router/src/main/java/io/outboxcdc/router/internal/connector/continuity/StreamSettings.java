@@ -5,6 +5,7 @@ import io.debezium.connector.postgresql.PostgresConnectorConfig;
 import io.debezium.jdbc.JdbcConfiguration;
 import io.debezium.relational.TableId;
 import io.outboxcdc.sql.internal.task.GapRule;
+import io.outboxcdc.sql.internal.task.store.StoredTable;
 
 import java.util.function.Predicate;
 import java.util.function.UnaryOperator;
@@ -39,5 +40,13 @@ public record StreamSettings(
                 config.hasKey("offset.storage"),
                 parsed.getJdbcConfig(),
                 parsed.getTableFilters().dataCollectionFilter()::isIncluded);
+    }
+
+    /** Whether the table's outbox is in the publication by name, or passes the connector's filters. */
+    public boolean includesOutboxOf(StoredTable table) {
+        return table.publications().contains(publication())
+                || captures()
+                        .test(new TableId(
+                                null, table.outbox().schema(), table.outbox().table()));
     }
 }

@@ -3,8 +3,9 @@ package io.outboxcdc.router.internal.connector.hold;
 import io.outboxcdc.router.internal.connector.continuity.Session;
 import io.outboxcdc.router.internal.connector.continuity.StreamSettings;
 import io.outboxcdc.sql.internal.task.Jdbc.RowMapper;
-import io.outboxcdc.sql.internal.task.RowSecurity;
 import io.outboxcdc.sql.internal.task.SqlTransactions;
+import io.outboxcdc.sql.internal.task.store.RowSecurity;
+import io.outboxcdc.sql.internal.task.store.StoredTable;
 import org.apache.kafka.common.utils.Utils;
 import org.jspecify.annotations.Nullable;
 
@@ -48,7 +49,7 @@ final class HoldSession implements AutoCloseable {
     }
 
     private final StreamSettings settings;
-    private final OutboxObjects tables;
+    private final StoredTable tables;
     private @Nullable Session session;
 
     // The fencing token, as stored in the slot's row of <outbox>_hold_reader. Each stream starts with a higher
@@ -56,7 +57,7 @@ final class HoldSession implements AutoCloseable {
     private long firstStep;
     private volatile long version;
 
-    HoldSession(StreamSettings settings, OutboxObjects tables) {
+    HoldSession(StreamSettings settings, StoredTable tables) {
         this.settings = settings;
         this.tables = tables;
     }
@@ -150,8 +151,7 @@ final class HoldSession implements AutoCloseable {
         if (session == null) {
             session = Session.plain(settings);
             session.execute(CONFIGURE);
-            RowSecurity.requireAllRows(
-                    session.jdbc(), tables.outbox().schema(), tables.outbox().table(), RowSecurity.HOLD_TABLES);
+            RowSecurity.requireAllRows(session.jdbc(), tables.outbox(), RowSecurity.Tables.FOR_HOLDS);
             SqlTransactions.begin(session.jdbc());
         }
         return session;

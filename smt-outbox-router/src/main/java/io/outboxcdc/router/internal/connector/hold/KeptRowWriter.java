@@ -8,6 +8,7 @@ import io.outboxcdc.router.internal.smt.decode.OutboxEvent;
 import io.outboxcdc.router.internal.smt.route.RowProtection;
 import io.outboxcdc.router.internal.smt.route.Verdict;
 import io.outboxcdc.sql.internal.task.Safeguard;
+import io.outboxcdc.sql.internal.task.store.StoredTable;
 import org.apache.kafka.common.utils.Utils;
 import org.apache.kafka.connect.errors.RetriableException;
 import org.jspecify.annotations.Nullable;
@@ -54,7 +55,7 @@ public final class KeptRowWriter implements AutoCloseable {
     private long lastFlushNanos;
     private boolean lastWriteFailed;
     private @Nullable Session session; // opened on demand
-    private List<OutboxObjects> outboxes = List.of(); // read whenever the session opens
+    private List<StoredTable> outboxes = List.of(); // read whenever the session opens
 
     public KeptRowWriter(
             StreamSettings settings, IntSupplier currentLetterLimit, DatabaseRetry retry, DisabledSafeguards disabled) {
@@ -72,7 +73,7 @@ public final class KeptRowWriter implements AutoCloseable {
             // The start does not wait for a lock of maintenance. Rows that it did not load merely stay protected.
             probe.execute(
                     "SELECT set_config('lock_timeout', '100ms', false), set_config('default_transaction_read_only', 'off', false)");
-            for (OutboxObjects outbox : OutboxObjects.withKeptRows(probe, settings)) {
+            for (StoredTable outbox : OutboxObjects.withKeptRows(probe, settings)) {
                 releases.load(probe, outbox);
                 keepRows(probe, outbox, List.of()); // changes nothing, but reports a missing privilege
             }
@@ -223,27 +224,27 @@ public final class KeptRowWriter implements AutoCloseable {
     private void write(Session connected) throws SQLException {
         Map<String, List<Row>> byTable = queue.stream().collect(Collectors.groupingBy(Row::table));
         for (Map.Entry<String, List<Row>> table : byTable.entrySet()) {
-            for (OutboxObjects outbox : outboxesOf(table.getKey())) {
+            for (StoredTable outbox : outboxesOf(table.getKey())) {
                 keepRows(connected, outbox, table.getValue());
             }
         }
         if (limitUnreported) {
-            for (OutboxObjects outbox : outboxes) {
+            for (StoredTable outbox : outboxes) {
                 connected.ifAllowed("SELECT " + outbox.related("letter_limit") + "(?::int)", row -> true, letterLimit);
             }
         }
     }
 
     /** A change can name a partition instead of its outbox. The row is then protected in every outbox. */
-    private List<OutboxObjects> outboxesOf(String table) {
-        List<OutboxObjects> named = outboxes.stream()
+    private List<StoredTable> outboxesOf(String table) {
+        List<StoredTable> named = outboxes.stream()
                 .filter(found -> found.outbox().toString().equals(table))
                 .toList();
         return named.isEmpty() ? outboxes : named;
     }
 
     /** Throws transient errors, such as a deadlock. A permanent refusal is only reported, because no event depends on it. */
-    private void keepRows(Session connected, OutboxObjects outbox, List<Row> rows) throws SQLException {
+    private void keepRows(Session connected, StoredTable outbox, List<Row> rows) throws SQLException {
         Object ids = rows.stream().map(Row::id).toArray(String[]::new);
         try {
             connected.execute("SELECT " + outbox.related("keep_rows") + "(?::text[])", ids);

@@ -7,6 +7,7 @@ import io.outboxcdc.router.internal.smt.model.DeadLetterReason;
 import io.outboxcdc.router.internal.smt.route.RowProtection;
 import io.outboxcdc.router.internal.smt.route.Verdict;
 import io.outboxcdc.sql.internal.task.Safeguard;
+import io.outboxcdc.sql.internal.task.store.StoredTable;
 
 import java.sql.SQLException;
 import java.util.List;
@@ -27,7 +28,7 @@ record OnlyCopy(Verdict.DeadLetter letter, DisabledSafeguards disabled) {
     private static final String NOT_IN_PREREQUISITE_STATE = "55000";
 
     /** @throws SQLException if another attempt may succeed */
-    RowProtection keep(Session session, List<OutboxObjects> outboxes) throws SQLException {
+    RowProtection keep(Session session, List<StoredTable> outboxes) throws SQLException {
         if (outboxes.isEmpty()) {
             return RowProtection.UNSUPPORTED;
         }
@@ -46,10 +47,10 @@ record OnlyCopy(Verdict.DeadLetter letter, DisabledSafeguards disabled) {
         return keepIfVisible(session, outboxes); // the commit may have ended since the first attempt
     }
 
-    private RowProtection keepIfVisible(Session session, List<OutboxObjects> outboxes) throws SQLException {
+    private RowProtection keepIfVisible(Session session, List<StoredTable> outboxes) throws SQLException {
         String wait = letter.reason() == DeadLetterReason.COLUMN_UNDECODABLE ? AWAIT_STANDBYS : "";
         RowProtection result = RowProtection.ROW_MISSING;
-        for (OutboxObjects outbox : outboxes) {
+        for (StoredTable outbox : outboxes) {
             String keep = "SELECT " + outbox.related("keep_only_copy") + "(?::text)" + wait;
             try {
                 if (session.one(

@@ -3,84 +3,77 @@ package io.outboxcdc.router.internal.connector.hold;
 import io.debezium.relational.TableId;
 import io.outboxcdc.router.internal.connector.continuity.Session;
 import io.outboxcdc.router.internal.connector.continuity.StreamSettings;
+import io.outboxcdc.sql.internal.task.store.OutboxStore;
+import io.outboxcdc.sql.internal.task.store.StoredTable;
+import io.outboxcdc.sql.internal.task.store.SupportingTable;
 
 import java.sql.SQLException;
+import java.util.ArrayList;
 import java.util.List;
-import java.util.Optional;
+import java.util.function.Predicate;
 
-/** A captured outbox table, beside which our scripts may have created tables and functions. */
-record OutboxObjects(TableId outbox) {
+import static io.outboxcdc.sql.internal.task.store.SupportingTable.AUDIT_STATE;
+import static io.outboxcdc.sql.internal.task.store.SupportingTable.DEAD_LETTER;
+import static io.outboxcdc.sql.internal.task.store.SupportingTable.HELD;
+import static io.outboxcdc.sql.internal.task.store.SupportingTable.KEPT_ROW;
 
-    /**
-     * Finds the objects, but only those that another role with access to the schema could not have created. The connector's role
-     * must not run another role's code.
-     */
-    private static final String FIND = """
-            SELECT nspname, o.relname,
-                EXISTS (SELECT FROM pg_publication_rel JOIN pg_publication p ON p.oid = prpubid WHERE prrelid = o.oid AND pubname = ?),
-                EXISTS (SELECT FROM pg_publication_tables WHERE (pubname, schemaname, tablename) = (?, nspname, r.relname))
-            FROM pg_class r
-            JOIN pg_namespace n ON n.oid = r.relnamespace
-            JOIN pg_class o ON (o.relnamespace, o.relname) = (n.oid, left(r.relname, -length('%1$s'))::name)
-            WHERE right(r.relname, length('%1$s')) = '%1$s' AND r.relkind = 'r' AND has_schema_privilege(n.oid, 'USAGE')
-              AND pg_has_role(o.relowner, r.relowner, 'MEMBER') AND %2$s
-            ORDER BY 1, 2""";
+/** Finds a supporting table of each outbox that the connector captures. */
+final class OutboxObjects {
 
-    static List<OutboxObjects> withHolds(Session session, StreamSettings settings) throws SQLException {
+    private static final String IS_PUBLISHED =
+            "SELECT FROM pg_publication_tables WHERE (pubname, schemaname, tablename) = (?, ?, ?)";
+
+    private static final String PART_OF_OTHER_OWNER = """
+            SELECT FROM pg_class held JOIN pg_class part USING (relnamespace)
+            WHERE held.oid = to_regclass(?) AND starts_with(part.relname, ? || '_hold_') AND part.relowner <> held.relowner""";
+
+    private OutboxObjects() {}
+
+    static List<StoredTable> withHolds(Session session, StreamSettings settings) throws SQLException {
+        List<StoredTable> found = new ArrayList<>();
+        for (StoredTable held : find(session, settings, HELD, StoredTable::isReadable)) {
+            if (!session.exists(PART_OF_OTHER_OWNER, held.sql(), held.outbox().table())) {
+                found.add(held);
+            }
+        }
+        return found;
+    }
+
+    static List<StoredTable> withKeptRows(Session session, StreamSettings settings) throws SQLException {
+        return find(session, settings, KEPT_ROW, table -> table.ownedLikeOutbox() && table.allows("USAGE"));
+    }
+
+    static List<StoredTable> withAudit(Session session, StreamSettings settings) throws SQLException {
+        return find(session, settings, AUDIT_STATE, table -> table.allows("UPDATE", "routed_xid"));
+    }
+
+    static List<StoredTable> withJournal(Session session, StreamSettings settings) throws SQLException {
         return find(
-                session,
-                settings,
-                "_held",
-                "has_table_privilege(r.oid, 'SELECT') AND EXISTS ("
-                        + "SELECT FROM pg_attribute WHERE attrelid = r.oid AND attname = 'hold_key') AND r.relowner = ALL (SELECT relowner"
-                        + " FROM pg_class WHERE relnamespace = n.oid AND starts_with(relname, o.relname || '_hold_'))");
-    }
-
-    static List<OutboxObjects> withKeptRows(Session session, StreamSettings settings) throws SQLException {
-        return find(session, settings, "_kept_row", "r.relowner = o.relowner");
-    }
-
-    static List<OutboxObjects> withAudit(Session session, StreamSettings settings) throws SQLException {
-        return find(session, settings, "_audit_state", "has_any_column_privilege(r.oid, 'UPDATE')");
-    }
-
-    static List<OutboxObjects> withJournal(Session session, StreamSettings settings) throws SQLException {
-        return find(
-                session,
-                settings,
-                "_dead_letter",
-                "r.relowner = o.relowner AND (SELECT has_column_privilege(attrelid, attnum, 'SELECT')"
-                        + " FROM pg_attribute WHERE attrelid = r.oid AND attname = 'event_id' AND atttypid = 'text'::regtype)");
+                session, settings, DEAD_LETTER, table -> table.ownedLikeOutbox() && table.allows("SELECT", "event_id"));
     }
 
     /**
-     * Finds the captured outboxes that have the supporting object {@code suffix}. Omits an outbox if the connector captures that
-     * supporting table too, because the router would take its rows for events.
+     * Omits a table that another role with access to the schema could have created, because the connector's role must not run that
+     * role's code. Also omits one that the connector captures, because the router would take its rows for events.
      */
-    private static List<OutboxObjects> find(Session session, StreamSettings settings, String suffix, String condition)
+    private static List<StoredTable> find(
+            Session session, StreamSettings settings, SupportingTable kind, Predicate<StoredTable> usable)
             throws SQLException {
-        List<Optional<OutboxObjects>> found = session.list(
-                FIND.formatted(suffix, condition),
-                row -> {
-                    TableId outbox = new TableId(null, row.getString(1), row.getString(2));
-                    boolean captured = row.getBoolean(4)
-                            && settings.captures().test(new TableId(null, outbox.schema(), outbox.table() + suffix));
-                    return !captured
-                                    && (row.getBoolean(3) || settings.captures().test(outbox))
-                            ? Optional.of(new OutboxObjects(outbox))
-                            : Optional.empty();
-                },
-                settings.publication(),
-                settings.publication());
-        return found.stream().flatMap(Optional::stream).toList();
+        List<StoredTable> found = new ArrayList<>();
+        for (StoredTable table : OutboxStore.search(session.jdbc(), kind)) {
+            if (table.ownedByOutboxRole()
+                    && usable.test(table)
+                    && settings.includesOutboxOf(table)
+                    && !isCaptured(session, settings, table)) {
+                found.add(table);
+            }
+        }
+        return found;
     }
 
-    /** The quoted and qualified name of a supporting table or function. */
-    String related(String suffix) {
-        return quote(outbox.schema()) + "." + quote(outbox.table() + "_" + suffix);
-    }
-
-    private static String quote(String name) {
-        return '"' + name.replace("\"", "\"\"") + '"';
+    private static boolean isCaptured(Session session, StreamSettings settings, StoredTable table) throws SQLException {
+        TableId id = new TableId(null, table.outbox().schema(), table.kind().nameBeside(table.outbox()));
+        return settings.captures().test(id)
+                && session.exists(IS_PUBLISHED, settings.publication(), id.schema(), id.table());
     }
 }

@@ -2,6 +2,7 @@ package io.outboxcdc.router.internal.connector.hold;
 
 import io.outboxcdc.router.internal.connector.continuity.Session;
 import io.outboxcdc.router.internal.connector.continuity.StreamSettings;
+import io.outboxcdc.sql.internal.task.store.StoredTable;
 
 import java.sql.SQLException;
 import java.util.HashSet;
@@ -18,9 +19,9 @@ public record RedriveJournal(StreamSettings settings, DatabaseRetry retry) {
         List<String> ids = eventIds.stream().map(Aggregate::text).toList();
         Set<String> listed = new HashSet<>();
         try (Session session = Session.plain(settings)) {
-            for (OutboxObjects outbox : OutboxObjects.withJournal(session, settings)) {
+            for (StoredTable outbox : OutboxObjects.withJournal(session, settings)) {
                 listed.addAll(session.list(
-                        "SELECT event_id FROM " + outbox.related("dead_letter") + " WHERE event_id = ANY (?::text[])",
+                        "SELECT event_id FROM " + outbox.sql() + " WHERE event_id = ANY (?::text[])",
                         row -> row.getString(1),
                         (Object) ids.toArray(String[]::new)));
             }

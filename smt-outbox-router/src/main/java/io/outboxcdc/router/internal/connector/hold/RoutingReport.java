@@ -4,6 +4,7 @@ import io.outboxcdc.router.internal.connector.continuity.Session;
 import io.outboxcdc.router.internal.connector.continuity.StreamSettings;
 import io.outboxcdc.sql.internal.task.RoutingDigest;
 import io.outboxcdc.sql.internal.task.ShardNames;
+import io.outboxcdc.sql.internal.task.store.StoredTable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -36,9 +37,9 @@ public final class RoutingReport {
     public static void send(StreamSettings stream, Map<String, String> config) {
         try (Session session = Session.plain(stream)) {
             session.execute(SETTINGS);
-            for (OutboxObjects outbox : OutboxObjects.withAudit(session, stream)) {
+            for (StoredTable outbox : OutboxObjects.withAudit(session, stream)) {
                 session.execute(
-                        REPORT.formatted(outbox.related("audit_state")),
+                        REPORT.formatted(outbox.sql()),
                         stream.slot(),
                         RoutingDigest.of(config).toString(),
                         ShardNames.base(stream.slot()));

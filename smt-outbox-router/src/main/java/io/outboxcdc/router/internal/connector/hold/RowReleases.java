@@ -2,6 +2,7 @@ package io.outboxcdc.router.internal.connector.hold;
 
 import io.outboxcdc.router.internal.connector.continuity.Session;
 import io.outboxcdc.router.internal.smt.decode.OutboxEvent;
+import io.outboxcdc.sql.internal.task.store.StoredTable;
 
 import java.sql.SQLException;
 import java.util.HashMap;
@@ -23,7 +24,7 @@ final class RowReleases {
     private record Row(String table, String id) {}
 
     private final String slot;
-    private final Map<String, OutboxObjects> outboxes = new HashMap<>();
+    private final Map<String, StoredTable> outboxes = new HashMap<>();
     private final Set<String> watched = new LinkedHashSet<>();
     private final Set<Row> uncommitted = new HashSet<>();
     private final Set<Row> committed = new HashSet<>();
@@ -33,14 +34,14 @@ final class RowReleases {
     }
 
     /** Starts watching the rows that are protected from retention for this slot. Skips an outbox whose scripts predate 0.4.0. */
-    void load(Session session, OutboxObjects outbox) throws SQLException {
+    void load(Session session, StoredTable outbox) throws SQLException {
         session.ifAllowed(
-                        "SELECT ARRAY(SELECT event_id FROM " + outbox.related("kept_row")
+                        "SELECT ARRAY(SELECT event_id FROM " + outbox.sql()
                                 + " WHERE ?::text = ANY (kept_for) ORDER BY kept_at DESC LIMIT " + MAX_WATCHED + ")",
                         row -> List.of((String[]) row.getArray(1).getArray()),
                         slot)
                 .ifPresent(newestFirst -> {
-                    outboxes.put(outbox.outbox().toString(), outbox);
+                    outboxes.put(outbox.outbox((schema, table) -> schema + "." + table), outbox);
                     for (int i = newestFirst.size() - 1; i >= 0; i--) {
                         watch(newestFirst.get(i));
                     }
@@ -76,7 +77,7 @@ final class RowReleases {
      * task otherwise.
      */
     void write(Session session) throws SQLException {
-        for (Map.Entry<String, OutboxObjects> outbox : outboxes.entrySet()) {
+        for (Map.Entry<String, StoredTable> outbox : outboxes.entrySet()) {
             String[] ids = committed.stream()
                     .filter(row -> row.table.equals(outbox.getKey()))
                     .map(Row::id)

@@ -1,10 +1,29 @@
-package io.outboxcdc.sql.internal.task;
+package io.outboxcdc.sql.internal.task.store;
 
+import io.outboxcdc.sql.internal.task.Jdbc;
 import org.jspecify.annotations.Nullable;
 
 import java.sql.Connection;
 import java.sql.SQLException;
 import java.util.List;
+import java.util.stream.Stream;
+
+import static io.outboxcdc.sql.internal.task.store.SupportingTable.AUDIT_EVENT;
+import static io.outboxcdc.sql.internal.task.store.SupportingTable.AUDIT_MARK;
+import static io.outboxcdc.sql.internal.task.store.SupportingTable.AUDIT_STATE;
+import static io.outboxcdc.sql.internal.task.store.SupportingTable.DEAD_LETTER;
+import static io.outboxcdc.sql.internal.task.store.SupportingTable.HELD;
+import static io.outboxcdc.sql.internal.task.store.SupportingTable.HOLD_DECISION;
+import static io.outboxcdc.sql.internal.task.store.SupportingTable.HOLD_READER;
+import static io.outboxcdc.sql.internal.task.store.SupportingTable.HOLD_SCHEMA;
+import static io.outboxcdc.sql.internal.task.store.SupportingTable.KEPT_ROW;
+import static io.outboxcdc.sql.internal.task.store.SupportingTable.PARTITION;
+import static io.outboxcdc.sql.internal.task.store.SupportingTable.RELAY;
+import static io.outboxcdc.sql.internal.task.store.SupportingTable.RELAY_TOPIC;
+import static io.outboxcdc.sql.internal.task.store.SupportingTable.SHARD;
+import static io.outboxcdc.sql.internal.task.store.SupportingTable.SLOT;
+import static io.outboxcdc.sql.internal.task.store.SupportingTable.SLOT_LOG;
+import static io.outboxcdc.sql.internal.task.store.SupportingTable.UPKEEP;
 
 /**
  * Row-level security that applies to a role on an outbox or one of its supporting tables. PostgreSQL omits hidden rows without an error,
@@ -16,11 +35,44 @@ import java.util.List;
  */
 public record RowSecurity(String table, String role, boolean hidesRows) {
 
-    /** Matches the suffixes of the tables that the relay reads. The outbox itself has none. */
-    public static final String RELAY_TABLES = "(_shard|_relay|_relay_topic|_kept_row|_held|_hold_decision)?";
+    /** The tables that a program reads. */
+    public enum Tables {
+        OUTBOX(true),
+        FOR_AUDIT(true, AUDIT_STATE, AUDIT_MARK, AUDIT_EVENT),
+        FOR_FINDINGS(false, AUDIT_STATE, AUDIT_MARK, AUDIT_EVENT),
+        FOR_RELAY(true, SHARD, RELAY, RELAY_TOPIC, KEPT_ROW, HELD, HOLD_DECISION),
+        FOR_HOLDS(false, HELD, HOLD_SCHEMA, HOLD_READER, HOLD_DECISION),
+        FOR_PIPELINE(
+                true,
+                SHARD,
+                RELAY,
+                RELAY_TOPIC,
+                KEPT_ROW,
+                HELD,
+                HOLD_SCHEMA,
+                HOLD_READER,
+                HOLD_DECISION,
+                SLOT,
+                SLOT_LOG,
+                UPKEEP,
+                PARTITION,
+                DEAD_LETTER);
 
-    /** Matches the suffixes of the tables in which the connector holds events. */
-    public static final String HOLD_TABLES = "_held|_hold_(schema|reader|decision)";
+        private final boolean withOutbox;
+
+        @SuppressWarnings("ImmutableEnumChecker") // List.of is immutable
+        private final List<SupportingTable> supporting;
+
+        Tables(boolean withOutbox, SupportingTable... supporting) {
+            this.withOutbox = withOutbox;
+            this.supporting = List.of(supporting);
+        }
+
+        private String[] names(QualifiedName outbox) {
+            Stream<String> names = supporting.stream().map(kind -> kind.nameBeside(outbox));
+            return (withOutbox ? Stream.concat(Stream.of(outbox.table()), names) : names).toArray(String[]::new);
+        }
+    }
 
     private static final String FIND = """
             SELECT format('%I.%I', n.nspname, t.relname), quote_ident(r.rolname), EXISTS (
@@ -32,11 +84,9 @@ public record RowSecurity(String table, String role, boolean hidesRows) {
                     WHERE polrelid = t.oid AND polcmd::text IN ('*', code) AND EXISTS (
                         SELECT FROM unnest(polroles) AS grantee
                         WHERE CASE grantee WHEN 0 THEN true ELSE pg_has_role(r.oid, grantee, 'USAGE') END)) IS NOT TRUE)
-            FROM (SELECT ?::text, ?::text, ?::text, ?::text) AS given (schema_name, outbox, suffixes, roles)
+            FROM (SELECT ?::text, ?::name[], ?::text) AS given (schema_name, tables, roles)
             JOIN pg_namespace n ON n.nspname = schema_name
-            JOIN pg_class t ON t.relnamespace = n.oid AND t.relrowsecurity AND starts_with(t.relname, outbox)
-                AND t.relname BETWEEN outbox::name AND (outbox || '~')::name
-                AND substr(t.relname, length(outbox) + 1) ~ ('^(' || suffixes || ')$')
+            JOIN pg_class t ON t.relnamespace = n.oid AND t.relrowsecurity AND t.relname = ANY (tables)
             JOIN pg_roles r ON coalesce(r.rolname ~ roles, r.rolname = current_user)
             WHERE NOT (r.rolsuper OR r.rolbypassrls) AND has_any_column_privilege(r.oid, t.oid, 'SELECT')
               AND (t.relforcerowsecurity OR NOT pg_has_role(r.oid, t.relowner, 'USAGE'))
@@ -54,19 +104,16 @@ public record RowSecurity(String table, String role, boolean hidesRows) {
     /**
      * Reads the catalog, which any role may do.
      *
-     * @param suffixes a regular expression for what follows the outbox's name in the tables to check
      * @param roles a regular expression for the roles to check, or null for the session's role
      */
     public static List<RowSecurity> find(
-            Connection connection, String schema, String outbox, String suffixes, @Nullable String roles)
-            throws SQLException {
+            Connection connection, QualifiedName outbox, Tables tables, @Nullable String roles) throws SQLException {
         return Jdbc.list(
                 connection,
                 FIND,
                 row -> new RowSecurity(row.getString(1), row.getString(2), row.getBoolean(3)),
-                schema,
-                outbox,
-                suffixes,
+                outbox.schema(),
+                tables.names(outbox),
                 roles);
     }
 
@@ -75,9 +122,8 @@ public record RowSecurity(String table, String role, boolean hidesRows) {
      * table later causes an error. That setting would reject even a policy that shows all rows, so it stays on if the session
      * relies on one.
      */
-    public static void requireAllRows(Connection connection, String schema, String outbox, String suffixes)
-            throws SQLException {
-        List<RowSecurity> found = find(connection, schema, outbox, suffixes, null);
+    public static void requireAllRows(Connection connection, QualifiedName outbox, Tables tables) throws SQLException {
+        List<RowSecurity> found = find(connection, outbox, tables, null);
         for (RowSecurity each : found) {
             if (each.hidesRows) {
                 throw new HiddenRowsException(each);

@@ -1,0 +1,138 @@
+package io.outboxcdc.sql.internal.task.store;
+
+import io.outboxcdc.sql.internal.task.Jdbc;
+import org.jspecify.annotations.Nullable;
+
+import java.sql.Connection;
+import java.sql.ResultSet;
+import java.sql.SQLException;
+import java.util.Arrays;
+import java.util.List;
+import java.util.Set;
+
+/**
+ * The supporting tables of one outbox, as they were when the store was opened. Each static method is one query of the catalog, which
+ * needs no privilege and waits for no lock. A user's own outbox has a store too, with few tables or none.
+ */
+public final class OutboxStore {
+
+    /** Describes the relations {@code r} that a subquery has found, unless they lack their marker column. */
+    private static final String DESCRIBE = """
+            SELECT nspname, outbox, kind,
+                ARRAY(SELECT attname::text FROM pg_attribute WHERE attrelid = r.oid AND attnum > 0 AND NOT attisdropped),
+                CASE WHEN has_schema_privilege(n.oid, 'USAGE') THEN ARRAY(
+                    SELECT 'USAGE'
+                    UNION ALL SELECT p FROM unnest('{SELECT,INSERT,UPDATE,DELETE}'::text[]) p WHERE has_table_privilege(r.oid, p)
+                    UNION ALL SELECT p || ' ' || attname FROM pg_attribute, unnest('{SELECT,UPDATE}'::text[]) p
+                    WHERE attrelid = r.oid AND attacl IS NOT NULL AND has_column_privilege(r.oid, attnum, p)) ELSE '{}' END,
+                r.relowner = o.relowner, pg_has_role(o.relowner, r.relowner, 'MEMBER'), pg_has_role(r.relowner, 'USAGE'),
+                ARRAY(SELECT pubname::text FROM pg_publication_rel JOIN pg_publication p ON p.oid = prpubid WHERE prrelid = o.oid)
+            FROM (%s) AS r JOIN pg_namespace n ON n.oid = r.relnamespace
+            LEFT JOIN LATERAL (
+                SELECT oid, relowner FROM pg_class WHERE (relnamespace, relname) = (n.oid, outbox::name) OFFSET 0) AS o ON true
+            WHERE EXISTS (SELECT FROM pg_attribute WHERE attrelid = r.oid AND attname = marker OFFSET 0)
+            ORDER BY 1, 2""";
+
+    /** {@code OFFSET 0} keeps the planner from scanning the catalog, here and above. */
+    private static final String OF_OUTBOX = DESCRIBE.formatted("""
+            SELECT c.*, ?::text AS outbox, kind, marker FROM unnest(?::text[], ?::text[], ?::name[]) AS wanted (kind, name, marker),
+            LATERAL (SELECT oid, relnamespace, relowner FROM pg_class
+                WHERE relname = name AND relnamespace = (SELECT oid FROM pg_namespace WHERE nspname = ?) OFFSET 0) AS c""");
+
+    private static final String OF_KIND = """
+            SELECT oid, relnamespace, relowner, left(relname, -length('%1$s')) AS outbox, '%2$s' AS kind, '%3$s'::name AS marker
+            FROM pg_class WHERE right(relname, length('%1$s')) = '%1$s' AND relname <> '%1$s' AND relkind = '%4$s' %5$s""";
+
+    private record Name(String schema, String table) implements QualifiedName {}
+
+    private final Connection connection;
+    private final QualifiedName outbox;
+    private final List<StoredTable> found;
+
+    private OutboxStore(Connection connection, QualifiedName outbox, SupportingTable... kinds) throws SQLException {
+        this.connection = connection;
+        this.outbox = outbox;
+        this.found = Jdbc.list(
+                connection,
+                OF_OUTBOX,
+                OutboxStore::describe,
+                outbox.table(),
+                Arrays.stream(kinds).map(SupportingTable::name).toArray(String[]::new),
+                Arrays.stream(kinds).map(kind -> kind.nameBeside(outbox)).toArray(String[]::new),
+                Arrays.stream(kinds).map(kind -> kind.marker).toArray(String[]::new),
+                outbox.schema());
+    }
+
+    public static OutboxStore open(Connection connection, QualifiedName outbox) throws SQLException {
+        return new OutboxStore(connection, outbox, SupportingTable.values());
+    }
+
+    /** Reads only one table, for a caller that needs no other. */
+    public static StoredTable probe(Connection connection, QualifiedName outbox, SupportingTable kind)
+            throws SQLException {
+        return new OutboxStore(connection, outbox, kind).table(kind);
+    }
+
+    /** Reads only the slot registry and its log. */
+    public static SlotTable slots(Connection connection, QualifiedName outbox) throws SQLException {
+        return new OutboxStore(connection, outbox, SupportingTable.SLOT, SupportingTable.SLOT_LOG).slots();
+    }
+
+    /** Finds this table of every outbox in the database, in the order of their names. A view in a table's place does not count. */
+    public static List<StoredTable> search(Connection connection, SupportingTable kind) throws SQLException {
+        return search(connection, kind, "");
+    }
+
+    /** The same among the relations of these unqualified names, without a scan of the catalog. */
+    public static List<StoredTable> search(Connection connection, SupportingTable kind, List<String> names)
+            throws SQLException {
+        return search(connection, kind, "AND relname = ANY (?::name[])", (Object) names.toArray(String[]::new));
+    }
+
+    public StoredTable table(SupportingTable kind) {
+        return found.stream()
+                .filter(table -> table.kind() == kind)
+                .findFirst()
+                .orElseGet(() -> new StoredTable(outbox, kind, Set.of(), Set.of(), false, false, false, Set.of()));
+    }
+
+    public boolean canRead(SupportingTable... kinds) {
+        return Arrays.stream(kinds).allMatch(kind -> table(kind).isReadable());
+    }
+
+    public SlotTable slots() {
+        return new SlotTable(connection, table(SupportingTable.SLOT), table(SupportingTable.SLOT_LOG));
+    }
+
+    Connection connection() {
+        return connection;
+    }
+
+    QualifiedName outbox() {
+        return outbox;
+    }
+
+    private static List<StoredTable> search(
+            Connection connection, SupportingTable kind, String condition, @Nullable Object... values)
+            throws SQLException {
+        String relkind = kind == SupportingTable.WAITING ? "v" : "r";
+        String relations = OF_KIND.formatted(kind.suffix(), kind.name(), kind.marker, relkind, condition);
+        return Jdbc.list(connection, DESCRIBE.formatted(relations), OutboxStore::describe, values);
+    }
+
+    private static StoredTable describe(ResultSet row) throws SQLException {
+        return new StoredTable(
+                new Name(row.getString(1), row.getString(2)),
+                SupportingTable.valueOf(row.getString(3)),
+                texts(row, 4),
+                texts(row, 5),
+                row.getBoolean(6),
+                row.getBoolean(7),
+                row.getBoolean(8),
+                texts(row, 9));
+    }
+
+    private static Set<String> texts(ResultSet row, int column) throws SQLException {
+        return Set.copyOf(List.of((String[]) row.getArray(column).getArray()));
+    }
+}

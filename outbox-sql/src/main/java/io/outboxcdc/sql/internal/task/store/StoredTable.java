@@ -1,0 +1,63 @@
+package io.outboxcdc.sql.internal.task.store;
+
+import java.util.Set;
+import java.util.function.BiFunction;
+
+/**
+ * What the catalog said about one supporting table, and about the session's role.
+ *
+ * @param columns empty if the table does not exist, or is a user's own
+ * @param privileges such as {@code USAGE} of its schema, {@code DELETE}, or {@code UPDATE receipt} for one column
+ * @param ownedLikeOutbox whether it has the outbox's owner. Otherwise another role may have created it, to have its code run
+ * @param ownedByOutboxRole whether the outbox's owner is at least a member of its owner
+ * @param ownedBySession whether the session's role has its owner's privileges
+ * @param publications those to which the outbox was added by name
+ */
+public record StoredTable(
+        QualifiedName outbox,
+        SupportingTable kind,
+        Set<String> columns,
+        Set<String> privileges,
+        boolean ownedLikeOutbox,
+        boolean ownedByOutboxRole,
+        boolean ownedBySession,
+        Set<String> publications) {
+
+    public boolean exists() {
+        return !columns.isEmpty();
+    }
+
+    /** Older scripts, and so a backup from before an upgrade, lack columns. */
+    public boolean has(String column) {
+        return columns.contains(column);
+    }
+
+    /** Whether it exists, and the role may select all its columns. */
+    public boolean isReadable() {
+        return allows("SELECT");
+    }
+
+    public boolean allows(String privilege) {
+        return privileges.contains(privilege);
+    }
+
+    /** Whether the column exists, and the role has {@code SELECT} or {@code UPDATE} on it. */
+    public boolean allows(String privilege, String column) {
+        return has(column) && (allows(privilege) || allows(privilege + " " + column));
+    }
+
+    /** The quoted and qualified name. */
+    public String sql() {
+        return kind.sql(outbox);
+    }
+
+    /** The quoted and qualified name of another object of the outbox, such as the function {@code keep_rows}. */
+    public String related(String suffix) {
+        return SupportingTable.quote(outbox.schema(), outbox.table() + "_" + suffix);
+    }
+
+    /** The outbox's schema and name, in the caller's type. */
+    public <T> T outbox(BiFunction<String, String, T> type) {
+        return type.apply(outbox.schema(), outbox.table());
+    }
+}

@@ -1,0 +1,90 @@
+package io.outboxcdc.sql.internal.task.store;
+
+import java.util.Locale;
+
+import static java.nio.charset.StandardCharsets.UTF_8;
+
+/** The tables that support an outbox. Each is in its schema, and is named {@code <outbox>_<constant>} in lower case. */
+public enum SupportingTable {
+    SCHEMA_VERSION("script"),
+    SLOT("registered_lsn"),
+    SLOT_LOG("to_lsn"),
+    SERVER_OFFSET("offset_val"),
+
+    UPKEEP("retention"),
+    RETENTION_MARK("only_row"),
+    PARTITION("sealed_lsn"),
+
+    KEPT_ROW("kept_at"),
+    KEPT_COPY("columns"),
+    LARGE_ROW("row_xmin"),
+    LETTER_SCAN("next_offset"),
+
+    HELD("hold_key"),
+    HOLD_SCHEMA("schema_id"),
+    HOLD_READER("slot_name"),
+    HOLD_DECISION("decision"),
+    /** The only view. */
+    WAITING("releasing"),
+
+    AUDIT_STATE("routed_xid"),
+    AUDIT_MARK("before_xid"),
+    AUDIT_EVENT("found_at"),
+
+    SHARD("leased_until"),
+    RELAY("alive_until"),
+    RELAY_TOPIC("topic"),
+
+    // The repairs create the rest on first use, also beside a user's own table.
+    DEAD_LETTER("letter_fingerprint"),
+    ORIGIN("first_xact"),
+    RECOVERY("list_id"),
+    RECOVERY_PAGE("list_id"),
+    RECOVERY_STOP("slot_name");
+
+    private static final int MAX_NAME_BYTES = 63;
+
+    /** A column that the table has had in every release. It tells ours from a user's table of the same name. */
+    final String marker;
+
+    SupportingTable(String marker) {
+        this.marker = marker;
+    }
+
+    /** What follows the outbox's name, such as {@code _slot}. */
+    public String suffix() {
+        return "_" + name().toLowerCase(Locale.ROOT);
+    }
+
+    /** The unqualified name. The scripts refuse an outbox whose name leaves no room, but a user's own may be that long. */
+    public String nameBeside(QualifiedName outbox) {
+        return switch (this) {
+            case DEAD_LETTER, ORIGIN, RECOVERY_PAGE -> stem(outbox) + suffix();
+            case RECOVERY, RECOVERY_STOP -> RECOVERY_PAGE.stem(outbox) + suffix();
+            default -> outbox.table() + suffix();
+        };
+    }
+
+    /** The quoted and qualified name. */
+    public String sql(QualifiedName outbox) {
+        return quote(outbox.schema(), nameBeside(outbox));
+    }
+
+    /** For a catalog query: whether the outbox of this {@code pg_class} alias has the table. */
+    public String existsSql(String outbox) {
+        return """
+                EXISTS (SELECT FROM pg_class supporting JOIN pg_attribute ON attrelid = supporting.oid AND attname = '%s'
+                    WHERE (supporting.relnamespace, supporting.relname) = (%2$s.relnamespace, %2$s.relname || '%3$s'))""".formatted(marker, outbox, suffix());
+    }
+
+    static String quote(String schema, String name) {
+        return '"' + schema.replace("\"", "\"\"") + "\".\"" + name.replace("\"", "\"\"") + '"';
+    }
+
+    private String stem(QualifiedName outbox) {
+        String name = outbox.table() + suffix();
+        return name.getBytes(UTF_8).length > MAX_NAME_BYTES
+                ? "outbox_" + Integer.toHexString(name.hashCode())
+                : outbox.table();
+    }
+}
