@@ -82,7 +82,7 @@ public record TableName(String schema, String table) implements QualifiedName {
         return (equals(OUTBOX) ? "outbox" : sql()) + " upkeep";
     }
 
-    /** A supporting table or function: {@code related("slot")} of {@code public.outbox} is {@code public.outbox_slot}. */
+    /** A supporting table or function: for the suffix {@code slot}, that of {@code public.outbox} is {@code public.outbox_slot}. */
     public TableName related(String suffix) {
         return new TableName(schema, table + "_" + suffix);
     }

@@ -5,6 +5,7 @@ import io.outboxcdc.it.sql.fixture.EachPostgresVersion;
 import io.outboxcdc.it.sql.fixture.TestDatabase;
 import io.outboxcdc.it.sql.fixture.TestServer;
 import io.outboxcdc.it.sql.fixture.Upkeep;
+import io.outboxcdc.pipeline.postgres.Sql;
 import io.outboxcdc.sql.SqlScripts;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
@@ -58,6 +59,26 @@ class AlteredColumnsIT extends EachPostgresVersion {
         expire();
         assertThat(database.one(COUNT)).isEqualTo("0");
         assertThat(upkeep.exists("outbox_past_30")).isFalse();
+    }
+
+    /** Other writers take transaction ids after age() has fixed its origin, and before maintenance gets its own. */
+    @Test
+    void exactlyTheEarlierRowsCountAsAlteredBesideConcurrentWriters() throws Exception {
+        database.apply();
+        database.run(Upkeep.insertFrom(30), Upkeep.insertFrom(20));
+        database.run("""
+                UPDATE outbox_retention_mark SET altered_lsn = pg_current_wal_lsn(), altered_at = NULL,
+                    altered_xid = (SELECT xmin::text::bigint FROM outbox ORDER BY created_at LIMIT 1)""");
+
+        try (Connection maintenance = database.connect()) {
+            maintenance.setAutoCommit(false);
+            Sql.texts(maintenance, "SELECT age(xmin) FROM outbox");
+            database.run(Upkeep.insertFrom(10), Upkeep.insertFrom(10), Upkeep.insertFrom(10));
+            String altered = Sql.text(maintenance, "SELECT outbox_altered_rows()");
+
+            assertThat(Sql.texts(maintenance, "SELECT " + altered + " FROM outbox AS event ORDER BY created_at"))
+                    .containsExactly("t", "f", "f", "f", "f");
+        }
     }
 
     @Test
