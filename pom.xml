@@ -117,6 +117,7 @@
     <json-schema-validator.version>2.0.8</json-schema-validator.version>
     <jqwik.version>1.9.3</jqwik.version>
     <jmh.version>1.37</jmh.version>
+    <jna.version>5.18.1</jna.version>
     <!-- The connection pool of the tests and the demo. -->
     <hikaricp.version>7.1.0</hikaricp.version>
     <!-- Frameworks of the writer samples. jOOQ 3.20 and later need Java 21. -->
@@ -599,6 +600,11 @@
         <groupId>net.jqwik</groupId>
         <artifactId>jqwik</artifactId>
         <version>${jqwik.version}</version>
+      </dependency>
+      <dependency>
+        <groupId>net.java.dev.jna</groupId>
+        <artifactId>jna</artifactId>
+        <version>${jna.version}</version>
       </dependency>
       <dependency>
         <groupId>org.openjdk.jmh</groupId>

@@ -66,6 +66,11 @@
       <groupId>com.fasterxml.jackson.core</groupId>
       <artifactId>jackson-databind</artifactId>
     </dependency>
+    <!-- Opens the TUN device that delays the benchmark's packets. -->
+    <dependency>
+      <groupId>net.java.dev.jna</groupId>
+      <artifactId>jna</artifactId>
+    </dependency>
     <!-- Gives the benchmark warm-up, forking and allocation profiling. -->
     <dependency>
       <groupId>org.openjdk.jmh</groupId>

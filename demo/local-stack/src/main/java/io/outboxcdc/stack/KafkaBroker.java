@@ -27,13 +27,17 @@ record KafkaBroker(int node, StackContext stack, String clusterId, String worker
     private static final int PROBE_MS = 5_000;
 
     /** All brokers of a stack. */
-    static List<KafkaBroker> all(StackContext stack, DelayingProxy proxy) {
+    static List<KafkaBroker> all(StackContext stack) {
         String clusterId = Uuid.randomUuid().toString();
-        List<Integer> ports = stack.options().settings().proxied()
-                ? stack.ports().kafkaProxied().stream().map(proxy::forward).toList()
-                : stack.ports().kafka();
-        return IntStream.rangeClosed(1, ports.size())
-                .mapToObj(node -> new KafkaBroker(node, stack, clusterId, Ports.local(ports.get(node - 1))))
+        List<String> addresses = stack.options()
+                .settings()
+                .detour()
+                .map(detour ->
+                        stack.ports().kafkaProxied().stream().map(detour::apply).toList())
+                .orElseGet(
+                        () -> stack.ports().kafka().stream().map(Ports::local).toList());
+        return IntStream.rangeClosed(1, addresses.size())
+                .mapToObj(node -> new KafkaBroker(node, stack, clusterId, addresses.get(node - 1)))
                 .toList();
     }
 
@@ -105,7 +109,7 @@ record KafkaBroker(int node, StackContext stack, String clusterId, String worker
         settings.putAll(Map.of("broker.session.timeout.ms", "3000", "broker.heartbeat.interval.ms", "500"));
         // The default of 128 MiB would take half of the heap.
         settings.put("log.cleaner.dedupe.buffer.size", "8388608");
-        if (overrides.proxied()) {
+        if (overrides.detour().isPresent()) {
             Map.of(
                             "listeners",
                             "PROXIED://"

@@ -34,7 +34,7 @@ public final class LocalStack implements AutoCloseable {
     private final Optional<ChildProcess> postgresProcess;
 
     private final DelayingProxy proxy = new DelayingProxy();
-    private final String proxiedBootstrapServers;
+    private final String workersBootstrapServers;
     private final List<ChildProcess> brokers;
     private final List<StackWorker> workers;
     private final Thread shutdownHook = new Thread(this::shutDown, "outbox-stack-shutdown");
@@ -61,13 +61,13 @@ public final class LocalStack implements AutoCloseable {
                         CDC_USER,
                         UUID.randomUUID().toString());
 
-        List<KafkaBroker> nodes = KafkaBroker.all(context, proxy);
-        proxiedBootstrapServers =
+        List<KafkaBroker> nodes = KafkaBroker.all(context);
+        workersBootstrapServers =
                 nodes.stream().map(KafkaBroker::workersAddress).collect(Collectors.joining(","));
         brokers = nodes.stream().map(KafkaBroker::process).toList();
         workers = IntStream.rangeClosed(1, options.size().workers())
                 .mapToObj(number -> new ConnectWorker(number, context))
-                .map(worker -> worker.prepare(proxied(connectorLogin), proxiedBootstrapServers))
+                .map(worker -> worker.prepare(connectorLogin, workersBootstrapServers))
                 .toList();
     }
 
@@ -148,18 +148,9 @@ public final class LocalStack implements AutoCloseable {
         return context.ports().bootstrapServers();
     }
 
-    /** The proxy of {@link StackOptions#withProxy()}. It closes with the stack. */
+    /** A proxy that closes with the stack. */
     public DelayingProxy proxy() {
         return proxy;
-    }
-
-    /** The {@code bootstrap.servers} of the workers, which lead through the proxy if the stack uses it. */
-    public String proxiedBootstrapServers() {
-        return proxiedBootstrapServers;
-    }
-
-    private PostgresAddress proxied(PostgresAddress database) {
-        return context.options().settings().proxied() && server.isPresent() ? proxy.forward(database) : database;
     }
 
     /** The URL of the first worker's REST API. */
@@ -199,7 +190,7 @@ public final class LocalStack implements AutoCloseable {
 
     /** Starts a polling relay for an outbox that is prepared for it. The relay is killed when the stack closes. */
     public StackProcess startRelay(PostgresAddress database) {
-        ChildProcess relay = RelayPart.of(context, proxied(database), proxiedBootstrapServers);
+        ChildProcess relay = RelayPart.of(context, database, workersBootstrapServers);
         relay.start();
         return relay;
     }

@@ -1,6 +1,8 @@
 package io.outboxcdc.stack;
 
 import java.util.Map;
+import java.util.Optional;
+import java.util.function.IntFunction;
 
 /**
  * Overrides for the settings of the broker and the worker.
@@ -8,17 +10,20 @@ import java.util.Map;
  * @param broker broker settings; the listeners are named {@code CLIENTS} and {@code CONTROLLER}
  * @param brokerClient client settings for the broker's readiness check, which by default does not authenticate
  * @param worker overrides for {@code connect-worker.properties}
- * @param proxied whether workers and relays reach Kafka and the embedded PostgreSQL server through a {@link DelayingProxy}
+ * @param detour maps a port of a broker to the address at which workers and relays reach it
  */
 public record PartSettings(
-        Map<String, String> broker, Map<String, String> brokerClient, Map<String, String> worker, boolean proxied) {
+        Map<String, String> broker,
+        Map<String, String> brokerClient,
+        Map<String, String> worker,
+        Optional<IntFunction<String>> detour) {
 
     /** No overrides. */
     public static final PartSettings USUAL = new PartSettings(Map.of(), Map.of(), Map.of());
 
-    /** Without a proxy. */
+    /** Without a detour. */
     public PartSettings(Map<String, String> broker, Map<String, String> brokerClient, Map<String, String> worker) {
-        this(broker, brokerClient, worker, false);
+        this(broker, brokerClient, worker, Optional.empty());
     }
 
     /** Copies the settings. */

@@ -4,6 +4,7 @@ import java.nio.file.Path;
 import java.util.Map;
 import java.util.Optional;
 import java.util.OptionalInt;
+import java.util.function.IntFunction;
 
 /**
  * The configuration of a local stack.
@@ -80,12 +81,12 @@ public record StackOptions(
 
     /** A copy with these overrides for the worker's settings. */
     public StackOptions withWorkerSettings(Map<String, String> worker) {
-        return withSettings(new PartSettings(settings.broker(), settings.brokerClient(), worker, settings.proxied()));
+        return withSettings(new PartSettings(settings.broker(), settings.brokerClient(), worker, settings.detour()));
     }
 
     /** A copy with these overrides for the broker's settings, and these client settings for its readiness check. */
     public StackOptions withBrokerSettings(Map<String, String> broker, Map<String, String> client) {
-        return withSettings(new PartSettings(broker, client, settings.worker(), settings.proxied()));
+        return withSettings(new PartSettings(broker, client, settings.worker(), settings.detour()));
     }
 
     /** A copy with this many brokers and workers. Requested ports apply to the first broker and the first worker. */
@@ -94,9 +95,10 @@ public record StackOptions(
                 home, workFolder, postgresPort, kafkaPort, connectPort, givenPostgres, jvms, settings, other);
     }
 
-    /** A copy whose workers and relays connect through {@link LocalStack#proxy()}. Brokers replicate directly. */
-    public StackOptions withProxy() {
-        return withSettings(new PartSettings(settings.broker(), settings.brokerClient(), settings.worker(), true));
+    /** A copy whose workers and relays reach a port of a broker at the address that {@code detour} returns. Brokers replicate directly. */
+    public StackOptions withDetour(IntFunction<String> detour) {
+        return withSettings(
+                new PartSettings(settings.broker(), settings.brokerClient(), settings.worker(), Optional.of(detour)));
     }
 
     private StackOptions withSettings(PartSettings overrides) {

@@ -29,7 +29,7 @@ import java.util.concurrent.Callable;
         name = "pipeline",
         description = {
             "Benchmarks this pipeline against stock Debezium on a temporary local stack: throughput, latency, CPU, memory and insert cost.",
-            "Takes about three hours on two cores, 8 GB of memory and 10 GB of disk. Run it on an idle machine."
+            "Takes about three hours on two cores, 8 GB of memory and 10 GB of disk. Run it on an idle machine. As root under unshare --net, it delays IP packets instead of using a proxy."
         })
 final class BenchPipelineCommand implements Callable<Integer> {
 

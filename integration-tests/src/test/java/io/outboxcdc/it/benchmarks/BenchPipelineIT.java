@@ -74,8 +74,8 @@ class BenchPipelineIT {
                         "events_per_second",
                         Set.of(
                                 "ours",
-                                "ours-minimal",
-                                "ours-distant",
+                                "ours-lz4",
+                                "stock-lz4",
                                 "stock-eager",
                                 "ours-dead-letter",
                                 "stock-tuned",
@@ -91,8 +91,8 @@ class BenchPipelineIT {
                         "cpu_seconds_per_million",
                         Set.of(
                                 "ours",
-                                "ours-minimal",
-                                "ours-distant",
+                                "ours-lz4",
+                                "stock-lz4",
                                 "stock-eager",
                                 "ours-dead-letter",
                                 "stock-tuned",

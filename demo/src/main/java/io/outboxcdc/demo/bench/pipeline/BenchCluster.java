@@ -19,14 +19,16 @@ import java.util.Set;
 import java.util.concurrent.ExecutionException;
 import java.util.stream.IntStream;
 
-/** The brokers of a run. The benchmark's own clients bypass the proxy. */
+/** The brokers of a run. The benchmark's own clients bypass the delay. */
 final class BenchCluster {
 
     private final LocalStack stack;
+    private final Delay delay;
     private final Set<String> created = new HashSet<>();
 
-    BenchCluster(LocalStack stack) throws InterruptedException, ExecutionException {
+    BenchCluster(LocalStack stack, Delay delay) throws InterruptedException, ExecutionException {
         this.stack = stack;
+        this.delay = delay;
         try (Admin admin = admin()) {
             // Kafka's default. The local broker starts with version 1.
             FeatureUpdate two = new FeatureUpdate((short) 2, FeatureUpdate.UpgradeType.UPGRADE);
@@ -38,7 +40,7 @@ final class BenchCluster {
 
     /** Sets the round trip, and creates the shape's topics at their first use. */
     void apply(Shape shape) throws InterruptedException, ExecutionException {
-        stack.proxy().setRoundTrip(shape.roundTrip());
+        delay.setRoundTrip(shape.roundTrip());
         if (created.addAll(shape.topicNames())) {
             short replicas = (short) stack.brokers().size();
             try (Admin admin = admin()) {

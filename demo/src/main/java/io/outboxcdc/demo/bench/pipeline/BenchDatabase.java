@@ -90,7 +90,7 @@ record BenchDatabase(PostgresAddress address) {
             statement.execute("""
                     DO $$ BEGIN
                         FOR head IN 1..%1$s BY %4$s LOOP
-                            %2$s SELECT '%6$s' || i %% %7$s, i %% %5$s, 'OrderPlaced', (SELECT payload FROM orders WHERE n = i %% %3$s)
+                            %2$s SELECT '%6$s' || %7$s, i %% %5$s, 'OrderPlaced', (SELECT payload FROM orders WHERE n = i %% %3$s)
                             FROM generate_series(head, least(head + %4$s - 1, %1$s)) i;
                             %8$s
                             COMMIT;
@@ -102,7 +102,7 @@ record BenchDatabase(PostgresAddress address) {
                             rowsPerTransaction,
                             aggregates,
                             scenario.shape.typePrefix(),
-                            scenario.shape.topics(),
+                            scenario.shape.topicOfBacklog(),
                             scenario == Scenario.DRAIN_BUSINESS ? BUSINESS_WRITES : ""));
         }
     }

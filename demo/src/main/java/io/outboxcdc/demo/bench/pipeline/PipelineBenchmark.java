@@ -12,7 +12,9 @@ import org.apache.kafka.common.KafkaException;
 import java.io.IOException;
 import java.sql.SQLException;
 import java.time.Duration;
+import java.util.HashMap;
 import java.util.List;
+import java.util.Locale;
 import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
@@ -36,27 +38,32 @@ public record PipelineBenchmark(
             Set.of(Scenario.Kind.MEMORY, Scenario.Kind.IDLE, Scenario.Kind.HELD);
 
     /**
-     * Starts a stack for each cluster size, and passes the report so far to {@code save} after each trial. Throws {@link StackException} if a
+     * Starts a stack for each cluster, and passes the report so far to {@code save} after each trial. Throws {@link StackException} if a
      * component fails, or a contender does not deliver its events.
      */
     public static PipelineReport run(
             Plan plan, StackOptions options, Consumer<String> progress, Consumer<PipelineReport> save)
             throws InterruptedException {
-        PipelineReport report = new PipelineReport(plan);
-        Map<Integer, List<Scenario>> byBrokers = plan.scenarios().stream()
+        Map<Brokers, List<Scenario>> byBrokers = plan.scenarios().stream()
                 .filter(plan::measures)
                 .sorted()
                 .collect(
                         Collectors.groupingBy(scenario -> scenario.shape.brokers(), TreeMap::new, Collectors.toList()));
         ExecutorService threads = Executors.newCachedThreadPool();
-        try {
-            for (Map.Entry<Integer, List<Scenario>> group : byBrokers.entrySet()) {
+        try (Delay delay = Delay.open()) {
+            PipelineReport report = new PipelineReport(plan, delay.kind());
+            for (Map.Entry<Brokers, List<Scenario>> group : byBrokers.entrySet()) {
                 progress.accept("starting PostgreSQL, Kafka and Kafka Connect");
+                delay.setRoundTrip(Duration.ZERO);
+                StackOptions stack = stackOf(options, group.getKey(), delay)
+                        .withWorkerSettings(Map.of(
+                                "exactly.once.source.support",
+                                group.getValue().get(0).exactlyOnce() ? "enabled" : "disabled"));
                 try (OutboxPipeline pipeline = OutboxPipeline.startWithoutConnector(
-                        stackOf(options, group.getKey()), GivenDatabaseConsent.NONE, StartupProgress.SILENT)) {
+                        stack, GivenDatabaseConsent.NONE, StartupProgress.SILENT)) {
                     new PipelineBenchmark(
                                     plan,
-                                    new Testbed(pipeline.stack(), options.home()),
+                                    new Testbed(pipeline.stack(), delay, options.home()),
                                     threads,
                                     progress,
                                     save,
@@ -74,24 +81,28 @@ public record PipelineBenchmark(
         }
     }
 
-    static StackOptions stackOf(StackOptions given, int brokers) {
+    private static StackOptions stackOf(StackOptions given, Brokers brokers, Delay delay) {
         // Kafka's defaults. With the stack's short session, a busy machine would fence brokers.
-        StackOptions options = given.withJvms(JvmProfile.BENCHMARK)
-                .withBrokerSettings(
-                        Map.of("broker.session.timeout.ms", "9000", "broker.heartbeat.interval.ms", "2000"), Map.of());
-        if (brokers == 1) {
+        Map<String, String> settings =
+                new HashMap<>(Map.of("broker.session.timeout.ms", "9000", "broker.heartbeat.interval.ms", "2000"));
+        if (brokers == Brokers.DISTANT_UNLIMITED) {
+            settings.put("socket.receive.buffer.bytes", "-1");
+        }
+        StackOptions options = given.withJvms(JvmProfile.BENCHMARK).withBrokerSettings(settings, Map.of());
+        if (brokers == Brokers.NEAR) {
             return options;
         }
         return options.workFolder()
-                .map(folder -> options.withWorkFolder(folder.resolve("cluster")))
+                .map(folder ->
+                        options.withWorkFolder(folder.resolve(brokers.name().toLowerCase(Locale.ROOT))))
                 .orElse(options)
-                .withSize(new StackSize(brokers, 1))
-                .withProxy();
+                .withSize(new StackSize(brokers == Brokers.THREE ? 3 : 1, 1))
+                .withDetour(delay::addressOf);
     }
 
     private void runScenarios(List<Scenario> scenarios)
             throws SQLException, InterruptedException, ExecutionException, IOException {
-        boolean exactlyOnce = true;
+        boolean exactlyOnce = scenarios.get(0).exactlyOnce();
         boolean warm = false;
         for (Scenario scenario : scenarios) {
             if (scenario == Scenario.WRITER) {
@@ -104,18 +115,22 @@ public record PipelineBenchmark(
                     progress.accept("restarting the worker without exactly-once");
                     testbed.disableExactlyOnce();
                     exactlyOnce = false;
-                    warmUp(Scenario.AT_LEAST_ONCE_DRAIN, plan.warmUps(), plan.shortSeconds());
-                } else if (!warm) {
-                    boolean onCluster = scenario.shape.brokers() > 1;
-                    warmUp(
-                            onCluster ? Scenario.CLUSTER_2MS_3P : Scenario.DRAIN_240B_X10,
-                            plan.warmUps(),
-                            plan.shortSeconds());
+                    warm = false;
+                }
+                if (!warm) {
+                    warmUp(firstDrainOf(scenario), plan.warmUps(), plan.shortSeconds());
                 }
                 warm = true;
                 comparePublishers(scenario);
             }
         }
+    }
+
+    private static Scenario firstDrainOf(Scenario scenario) {
+        if (!scenario.exactlyOnce()) {
+            return Scenario.AT_LEAST_ONCE_DRAIN;
+        }
+        return scenario.shape.brokers() == Brokers.THREE ? Scenario.CLUSTER_2MS_3P : Scenario.DRAIN_240B_X10;
     }
 
     /** Runs trials whose results are discarded. Every contender that runs in a JVM gets the same ones. */

@@ -22,16 +22,17 @@ public final class PipelineReport {
     private static final String ROW = "%-68s %9s %9s %9s %6s%n";
 
     private final Plan plan;
+    private final String delay;
     private final Map<Group, Map<String, Series>> samples =
             new TreeMap<>(Comparator.comparing(Group::scenario).thenComparing(Group::figure));
 
     private record Group(Scenario scenario, Figure figure) {
 
-        /** The contender to compare with: the better tuning of Debezium by this summary, or the writer without events. */
-        Optional<Baseline> baseline(Map<String, Series> contenders, ToDoubleFunction<Series> summary) {
-            List<String> candidates = scenario == Scenario.WRITER
-                    ? List.of(WriterCost.baseline(figure).label)
-                    : List.of(Publisher.STOCK_TUNED.toString(), Publisher.STOCK_EAGER.toString());
+        /** The contender to compare with: the best tuning of Debezium by this summary and with equal compression, or the writer without events. */
+        Optional<Baseline> baseline(
+                String contender, Map<String, Series> contenders, ToDoubleFunction<Series> summary) {
+            List<String> candidates =
+                    scenario == Scenario.WRITER ? List.of(WriterCost.baseline(figure).label) : tuningsFor(contender);
             Comparator<Baseline> ascending = Comparator.comparingDouble(Baseline::value);
             return contenders.entrySet().stream()
                     .filter(each -> candidates.contains(each.getKey()))
@@ -41,10 +42,17 @@ public final class PipelineReport {
         }
     }
 
+    private static List<String> tuningsFor(String contender) {
+        return contender.endsWith("-lz4")
+                ? List.of(Publisher.STOCK_LZ4.toString())
+                : List.of(Publisher.STOCK_TUNED.toString(), Publisher.STOCK_EAGER.toString());
+    }
+
     private record Baseline(String contender, double value) {}
 
-    PipelineReport(Plan plan) {
+    PipelineReport(Plan plan, String delay) {
         this.plan = plan;
+        this.delay = delay;
     }
 
     void add(Scenario scenario, String contender, Measurement measured) {
@@ -65,8 +73,24 @@ public final class PipelineReport {
             text.append(table(title, "median", group, contenders, Series::median));
         });
         return text
-                + "Rounds: up to %s, or %s without a target. Ratios compare the first column with the better of %s and %s, or for the writer with the last row.%n"
-                        .formatted(plan.rounds(), plan.otherRounds(), Publisher.STOCK_TUNED, Publisher.STOCK_EAGER);
+                + "Rounds: up to %s, or %s without a target. Ratios compare the first column with the better of %s and %s, for lz4 with %s, and for the writer with the last row.%n"
+                        .formatted(
+                                plan.rounds(),
+                                plan.otherRounds(),
+                                Publisher.STOCK_TUNED,
+                                Publisher.STOCK_EAGER,
+                                Publisher.STOCK_LZ4)
+                + distance();
+    }
+
+    private String distance() {
+        if (samples.keySet().stream()
+                .allMatch(group -> group.scenario.shape.roundTrip().isZero())) {
+            return "";
+        }
+        return delay.equals(Delay.Proxy.KIND)
+                ? "A proxy added the round trips, which hides the limits of socket buffers. To delay IP packets instead, run this command as root with unshare --net.\n"
+                : "Delayed IP packets added the round trips.\n";
     }
 
     private static String table(
@@ -81,7 +105,7 @@ public final class PipelineReport {
                 number(summary.applyAsDouble(series)),
                 number(Collections.min(series.rounds())),
                 number(Collections.max(series.rounds())),
-                group.baseline(contenders, summary)
+                group.baseline(contender, contenders, summary)
                         .map(base -> String.format(Locale.ROOT, "%.2f", summary.applyAsDouble(series) / base.value()))
                         .orElse("-"))));
         return table.toString();
@@ -93,6 +117,7 @@ public final class PipelineReport {
         ObjectNode report = mapper.createObjectNode()
                 .put("java", System.getProperty("java.vm.version"))
                 .put("processors", Runtime.getRuntime().availableProcessors())
+                .put("delay", delay)
                 .put("rounds", plan.rounds())
                 .put("other_rounds", plan.otherRounds())
                 .put("latency_seconds", plan.seconds())
@@ -110,10 +135,10 @@ public final class PipelineReport {
                     .putPOJO("samples", series.rounds());
             if (group.figure.isPercentile()) {
                 result.put("pooled", series.value()).put("pooled_events", series.pooledEvents());
-                group.baseline(contenders, Series::median)
+                group.baseline(contender, contenders, Series::median)
                         .ifPresent(base -> result.put("median_ratio", series.median() / base.value()));
             }
-            group.baseline(contenders, Series::value)
+            group.baseline(contender, contenders, Series::value)
                     .ifPresent(base ->
                             result.put("baseline", base.contender()).put("ratio", series.value() / base.value()));
         }));

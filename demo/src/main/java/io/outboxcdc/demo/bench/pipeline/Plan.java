@@ -66,9 +66,16 @@ public record Plan(
     /** The backlog that a trial starts with. One event per topic shows that the contender is streaming. */
     int events(Scenario scenario) {
         return switch (scenario.kind) {
-            case DRAIN, MEMORY -> scenario.payloadBytes > 1000 ? backlog / 6 : backlog;
+            case DRAIN, MEMORY -> backlog / slowdownOf(scenario);
             case LATENCY, IDLE, HELD, WRITER -> scenario.shape.topics();
         };
+    }
+
+    private static int slowdownOf(Scenario scenario) {
+        if (scenario.payloadBytes > 1000) {
+            return 6;
+        }
+        return scenario.shape.brokers() == Brokers.DISTANT ? 3 : 1;
     }
 
     /** The length of a trial that measures a mean, which needs less time than a percentile. */

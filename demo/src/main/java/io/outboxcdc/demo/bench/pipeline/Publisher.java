@@ -4,6 +4,7 @@ import java.util.Locale;
 
 /** The contenders: ways to get events out of the outbox. */
 public enum Publisher {
+    /** The shipped connector file. */
     OURS,
     /** With {@code on.invalid.event=dead-letter}, which shows what holding costs while nothing is held. */
     OURS_DEAD_LETTER,
@@ -12,12 +13,11 @@ public enum Publisher {
     RELAY,
     /** Reads the slot and discards the rows, which shows the limit that PostgreSQL sets. */
     RAW_SLOT,
-    /** With the README's short configuration. */
-    OURS_MINIMAL,
-    /** The README's configuration, with the lines that the manual suggests for distant brokers. */
-    OURS_DISTANT,
     /** Tuned for latency: it neither pauses between polls nor lingers. */
-    STOCK_EAGER;
+    STOCK_EAGER,
+    /** Only this and the next contender compress, so they are compared with each other. */
+    OURS_LZ4,
+    STOCK_LZ4;
 
     @Override
     public String toString() {

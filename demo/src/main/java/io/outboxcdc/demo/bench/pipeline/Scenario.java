@@ -42,19 +42,26 @@ public enum Scenario {
     AT_LEAST_ONCE_LATENCY(Kind.LATENCY, 240, 1),
     AT_LEAST_ONCE_200(Kind.LATENCY, Shape.P30),
     AT_LEAST_ONCE_2000(Kind.LATENCY, 240, 2, Shape.P30),
+    /** These deliver at least once, to one broker that is 20 ms away. */
+    DISTANT_3P(Kind.DRAIN, Shape.P3.on(Brokers.DISTANT, 20)),
+    DISTANT_30P(Kind.DRAIN, Shape.P30.on(Brokers.DISTANT, 20)),
+    DISTANT_300P(Kind.DRAIN, Shape.P300.on(Brokers.DISTANT, 20)),
+    DISTANT_HOT(Kind.DRAIN, Shape.HOT.on(Brokers.DISTANT, 20)),
+    DISTANT_UNLIMITED_3P(Kind.DRAIN, Shape.P3.on(Brokers.DISTANT_UNLIMITED, 20)),
+    DISTANT_UNLIMITED_300P(Kind.DRAIN, Shape.P300.on(Brokers.DISTANT_UNLIMITED, 20)),
     /**
-     * This and the following scenarios run on a second stack. Those with many partitions come last, because idle partitions slow
+     * This and the following scenarios run on three brokers. Those with many partitions come last, because idle partitions slow
      * replication down.
      */
-    CLUSTER_2MS_3P(Kind.DRAIN, Shape.P3.onCluster(2)),
-    CLUSTER_20MS_3P(Kind.DRAIN, Shape.P3.onCluster(20)),
-    CLUSTER_2MS_LATENCY(Kind.LATENCY, Shape.P30.onCluster(2)),
-    CLUSTER_20MS_LATENCY(Kind.LATENCY, Shape.P30.onCluster(20)),
-    CLUSTER_2MS_300P(Kind.DRAIN, Shape.P300.onCluster(2)),
-    CLUSTER_20MS_300P(Kind.DRAIN, Shape.P300.onCluster(20)),
-    CLUSTER_300P_LATENCY(Kind.LATENCY, Shape.P300.onCluster(2)),
-    CLUSTER_20MS_AT_LEAST_ONCE(Kind.DRAIN, Shape.P3.onCluster(20)),
-    CLUSTER_AT_LEAST_ONCE(Kind.LATENCY, Shape.P300.onCluster(2));
+    CLUSTER_2MS_3P(Kind.DRAIN, Shape.P3.on(Brokers.THREE, 2)),
+    CLUSTER_20MS_3P(Kind.DRAIN, Shape.P3.on(Brokers.THREE, 20)),
+    CLUSTER_2MS_LATENCY(Kind.LATENCY, Shape.P30.on(Brokers.THREE, 2)),
+    CLUSTER_20MS_LATENCY(Kind.LATENCY, Shape.P30.on(Brokers.THREE, 20)),
+    CLUSTER_2MS_300P(Kind.DRAIN, Shape.P300.on(Brokers.THREE, 2)),
+    CLUSTER_20MS_300P(Kind.DRAIN, Shape.P300.on(Brokers.THREE, 20)),
+    CLUSTER_300P_LATENCY(Kind.LATENCY, Shape.P300.on(Brokers.THREE, 2)),
+    CLUSTER_20MS_AT_LEAST_ONCE(Kind.DRAIN, Shape.P3.on(Brokers.THREE, 20)),
+    CLUSTER_AT_LEAST_ONCE(Kind.LATENCY, Shape.P300.on(Brokers.THREE, 2));
 
     enum Kind {
         DRAIN,
@@ -88,17 +95,18 @@ public enum Scenario {
     }
 
     boolean includes(Publisher publisher) {
-        if (publisher == Publisher.OURS_MINIMAL || publisher == Publisher.STOCK_EAGER) {
+        if (publisher == Publisher.STOCK_EAGER) {
             return this == DRAIN_240B_X10 || isHeadline();
         }
-        if (publisher == Publisher.OURS_DISTANT) {
-            return this == DRAIN_240B_X10 || this == CLUSTER_20MS_AT_LEAST_ONCE;
+        if (publisher == Publisher.OURS_LZ4 || publisher == Publisher.STOCK_LZ4) {
+            return this == DRAIN_240B_X10 || this == AT_LEAST_ONCE_DRAIN || this == DISTANT_3P;
         }
         return switch (this) {
             case DRAIN_240B_X10 -> true;
             case DRAIN_240B_X1, DRAIN_4KB_X1, DRAIN_4KB_X10, LATENCY -> publisher != OURS_DEAD_LETTER;
             case DRAIN_300P, CLUSTER_2MS_300P -> publisher != RAW_SLOT;
-            case AT_LEAST_ONCE_300P -> publisher != RELAY && publisher != RAW_SLOT;
+            case AT_LEAST_ONCE_DRAIN, AT_LEAST_ONCE_300P -> publisher != RELAY && publisher != RAW_SLOT;
+            case DISTANT_3P -> publisher != OURS_DEAD_LETTER && publisher != RAW_SLOT;
             case MEMORY -> publisher != OURS_DEAD_LETTER && publisher != RAW_SLOT;
             case SHARDS_1, SHARDS_2, SHARDS_4, HELD -> publisher == OURS;
             case WRITER -> false;
@@ -122,17 +130,21 @@ public enum Scenario {
         };
     }
 
-    /** These rows compare the README's file with both tunings of Debezium. */
+    /** These rows compare the shipped file with both tunings of Debezium. */
     private boolean isHeadline() {
         return switch (this) {
             case AT_LEAST_ONCE_DRAIN, AT_LEAST_ONCE_200, AT_LEAST_ONCE_2000, CLUSTER_20MS_AT_LEAST_ONCE -> true;
             case LATENCY_200, LATENCY_2000 -> true;
-            default -> false;
+            default -> isDistant();
         };
     }
 
+    private boolean isDistant() {
+        return name().startsWith("DISTANT");
+    }
+
     boolean exactlyOnce() {
-        return !name().contains("AT_LEAST_ONCE");
+        return !name().contains("AT_LEAST_ONCE") && !isDistant();
     }
 
     int shards() {

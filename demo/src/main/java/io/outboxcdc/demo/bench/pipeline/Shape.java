@@ -5,20 +5,25 @@ import java.util.List;
 import java.util.stream.IntStream;
 
 /**
- * The Kafka cluster that a scenario writes to.
+ * The topics and brokers that a scenario writes to.
  *
- * @param roundTrip from the worker or relay to Kafka and to PostgreSQL
+ * @param hot whether the first topic gets nine events in ten of a backlog
+ * @param roundTrip from the worker or relay to the brokers
  */
-record Shape(int topics, int partitionsPerTopic, int brokers, Duration roundTrip) {
+record Shape(int topics, int partitionsPerTopic, boolean hot, Brokers brokers, Duration roundTrip) {
 
-    static final Shape P3 = new Shape(1, 3, 1, Duration.ZERO);
-    static final Shape P30 = new Shape(5, 6, 1, Duration.ZERO);
-    static final Shape P300 = new Shape(25, 12, 1, Duration.ZERO);
-    static final Shape P1200 = new Shape(50, 24, 1, Duration.ZERO);
+    static final Shape P3 = near(1, 3, false);
+    static final Shape P30 = near(5, 6, false);
+    static final Shape P300 = near(25, 12, false);
+    static final Shape P1200 = near(50, 24, false);
+    static final Shape HOT = near(100, 3, true);
 
-    /** The same topics on three brokers, with replication factor 3 and {@code min.insync.replicas=2}. */
-    Shape onCluster(int roundTripMillis) {
-        return new Shape(topics, partitionsPerTopic, 3, Duration.ofMillis(roundTripMillis));
+    private static Shape near(int topics, int partitionsPerTopic, boolean hot) {
+        return new Shape(topics, partitionsPerTopic, hot, Brokers.NEAR, Duration.ZERO);
+    }
+
+    Shape on(Brokers other, int roundTripMillis) {
+        return new Shape(topics, partitionsPerTopic, hot, other, Duration.ofMillis(roundTripMillis));
     }
 
     int partitions() {
@@ -27,11 +32,16 @@ record Shape(int topics, int partitionsPerTopic, int brokers, Duration roundTrip
 
     /** An aggregate type is this prefix and the number of its topic. */
     String typePrefix() {
-        return "p" + partitions() + "t";
+        return hot ? "hot" : "p" + partitions() + "t";
     }
 
     String typeOf(int event) {
         return typePrefix() + event % topics;
+    }
+
+    /** SQL for the number of the topic that gets the backlog's event {@code i}. */
+    String topicOfBacklog() {
+        return (hot ? "CASE WHEN i % 10 > 0 THEN 0 ELSE i / 10 END % " : "i % ") + topics;
     }
 
     List<String> topicNames() {

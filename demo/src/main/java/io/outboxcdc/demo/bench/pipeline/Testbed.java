@@ -38,7 +38,8 @@ final class Testbed {
     private List<Object> backlogShape = List.of();
     private int slots;
 
-    Testbed(LocalStack stack, Path home) throws IOException, SQLException, InterruptedException, ExecutionException {
+    Testbed(LocalStack stack, Delay delay, Path home)
+            throws IOException, SQLException, InterruptedException, ExecutionException {
         this.stack = stack;
         configs = new ConnectorConfigs(home);
         database = new BenchDatabase(stack.postgres());
@@ -60,7 +61,7 @@ final class Testbed {
                         .only("10_roles.sql", "15_event_rules.sql", "20_outbox.sql", "55_holds.sql", "65_polling.sql")
                         .with("outbox.polling", "on"));
         restart(stack.postgresProcess().orElseThrow());
-        cluster = new BenchCluster(stack);
+        cluster = new BenchCluster(stack, delay);
     }
 
     BenchCluster cluster() {

@@ -18,7 +18,8 @@ class PipelineReportTest {
 
     @Test
     void reportsMedianRangeAndRatioToTunedDebezium(@TempDir Path folder) throws IOException {
-        PipelineReport report = new PipelineReport(new Plan(Set.of(), Set.of(), 3, 3, Map.of(), 30_000, 2, true));
+        PipelineReport report =
+                new PipelineReport(new Plan(Set.of(), Set.of(), 3, 3, Map.of(), 30_000, 2, true), "packets");
         for (double rate : List.of(9000.0, 1000.0, 3000.0)) {
             report.add(Scenario.DRAIN_4KB_X1, "ours", new Measurement(Map.of(Figure.EVENTS_PER_SECOND, rate)));
         }
@@ -43,7 +44,8 @@ class PipelineReportTest {
 
     @Test
     void aPercentileAndItsRatioCoverTheEventsOfAllRounds(@TempDir Path folder) throws IOException {
-        PipelineReport report = new PipelineReport(new Plan(Set.of(), Set.of(), 3, 3, Map.of(), 30_000, 2, true));
+        PipelineReport report =
+                new PipelineReport(new Plan(Set.of(), Set.of(), 3, 3, Map.of(), 30_000, 2, true), "packets");
         for (double millis : List.of(5.0, 80.0, 5.0)) {
             report.add(Scenario.LATENCY, "ours", roundOf(millis));
             report.add(Scenario.LATENCY, "stock-tuned", roundOf(10));
@@ -64,7 +66,8 @@ class PipelineReportTest {
 
     @Test
     void eachRowIsComparedWithTheBetterTuningOfDebezium(@TempDir Path folder) throws IOException {
-        PipelineReport report = new PipelineReport(new Plan(Set.of(), Set.of(), 1, 1, Map.of(), 30_000, 2, true));
+        PipelineReport report =
+                new PipelineReport(new Plan(Set.of(), Set.of(), 1, 1, Map.of(), 30_000, 2, true), "packets");
         Map.of("stock-tuned", 20.0, "stock-eager", 10.0)
                 .forEach((contender, value) -> report.add(
                         Scenario.LATENCY,
@@ -77,6 +80,27 @@ class PipelineReportTest {
                         .readTree(folder.resolve("report.json").toFile())
                         .findValuesAsText("baseline"))
                 .containsExactly("stock-tuned", "stock-tuned", "stock-eager", "stock-eager");
+    }
+
+    @Test
+    void aContenderIsComparedAtEqualCompressionAndTheReportNamesTheDelay(@TempDir Path folder) throws IOException {
+        PipelineReport report =
+                new PipelineReport(new Plan(Set.of(), Set.of(), 1, 1, Map.of(), 30_000, 2, true), "proxy");
+        Map.of("ours", 30.0, "stock-tuned", 20.0, "ours-lz4", 40.0, "stock-lz4", 50.0)
+                .forEach((contender, rate) -> report.add(
+                        Scenario.DISTANT_3P, contender, new Measurement(Map.of(Figure.EVENTS_PER_SECOND, rate))));
+
+        report.writeJson(folder.resolve("report.json"));
+
+        assertThat(report.text())
+                .containsPattern("ours .* 1.50")
+                .containsPattern("ours-lz4 .* 0.80")
+                .contains("unshare --net");
+        assertThat(new ObjectMapper()
+                        .readTree(folder.resolve("report.json").toFile())
+                        .get("delay")
+                        .asText())
+                .isEqualTo("proxy");
     }
 
     private static Measurement roundOf(double millis) {
