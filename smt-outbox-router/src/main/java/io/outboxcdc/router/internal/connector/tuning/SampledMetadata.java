@@ -12,7 +12,7 @@ import java.util.Map;
 import java.util.function.LongSupplier;
 
 /**
- * Refreshes Debezium's gauges of the last event (summary, lag and position) for at most 16 events in 10 ms. Each refresh formats text and
+ * Refreshes Debezium's gauges of the last event (summary, lag and position) for at most 16 events in 250 ms. Each refresh formats text and
  * wakes a statistics thread. Counters stay exact. Not thread-safe: use one instance per Debezium meter, and call it only from the
  * streaming thread.
  */
@@ -20,7 +20,7 @@ final class SampledMetadata implements EventMetadataProvider {
 
     static final int SAMPLES_PER_WINDOW = 16;
 
-    private static final long WINDOW_NANOS = Duration.ofMillis(10).toNanos();
+    private static final long WINDOW_NANOS = Duration.ofMillis(250).toNanos();
 
     private final EventMetadataProvider exact;
     private final LongSupplier nanoTime;

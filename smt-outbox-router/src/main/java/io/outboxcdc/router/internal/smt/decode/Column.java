@@ -13,7 +13,7 @@ public final class Column {
     public static final String DROPPED_TYPE = "io.outboxcdc.DroppedType";
 
     private final Field field;
-    private final boolean hasDefault;
+    private final @Nullable Object defaultValue;
 
     /**
      * Stands for a column that an older row lacks, or has with an unusable type. Its value is always null.
@@ -27,7 +27,7 @@ public final class Column {
 
     Column(Field field) {
         this.field = field;
-        this.hasDefault = field.schema().defaultValue() != null;
+        this.defaultValue = field.schema().defaultValue();
     }
 
     public String name() {
@@ -54,6 +54,8 @@ public final class Column {
         if (isAbsent()) {
             return null;
         }
-        return hasDefault ? row.getWithoutDefault(field.name()) : row.get(field);
+        Object value = row.get(field);
+        // The lookup by name is slower, so it is only for a value that may be the substitute.
+        return value != null && value == defaultValue ? row.getWithoutDefault(field.name()) : value;
     }
 }

@@ -14,6 +14,7 @@ import java.io.UncheckedIOException;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 
 /**
  * Converts the headers column, a JSON object, to header values. It parses no numbers and builds no tree, so each value keeps
@@ -59,6 +60,11 @@ public final class HeadersJson {
     private HeadersJson() {}
 
     static Result read(String text) {
+        Optional<List<EventHeader>> plain = PlainHeaders.read(text);
+        return plain.isPresent() ? new Members(plain.get(), 0) : parse(text);
+    }
+
+    static Result parse(String text) {
         try (JsonParser parser = JSON.createParser(text)) {
             JsonToken first = parser.nextToken();
             if (first == JsonToken.START_OBJECT) {

@@ -32,7 +32,7 @@ class SampledMetadataTest {
             assertThat(meter.getSourceEventPosition())
                     .containsEntry("lsn", String.valueOf(SampledMetadata.SAMPLES_PER_WINDOW));
 
-            nanos.addAndGet(Duration.ofMillis(10).toNanos());
+            nanos.addAndGet(Duration.ofMillis(250).toNanos());
             meter.onEvent(null, null, 101, null);
 
             assertThat(meter.getSourceEventPosition()).containsEntry("lsn", "101");
