@@ -28,7 +28,7 @@ class BacklogIT extends ListenerFixture {
                 "spring.datasource.hikari.maximum-pool-size=5");
         database.execute("ALTER TABLE inbox_message SET (autovacuum_enabled = off)");
         database.execute(
-                "ALTER TABLE effect ADD planner text DEFAULT current_setting('enable_seqscan') || current_setting('plan_cache_mode')");
+                "ALTER TABLE effect ADD planner text DEFAULT current_setting('enable_seqscan') || current_setting('enable_sort') || current_setting('plan_cache_mode')");
         database.execute("VACUUM ANALYZE inbox_message");
         burst(60, 10);
         awaitBurst(60, 10);
@@ -47,7 +47,7 @@ class BacklogIT extends ListenerFixture {
                 .isLessThan(100);
         assertThat(column("SELECT DISTINCT planner FROM effect"))
                 .as("the handler's planner settings")
-                .containsExactly("onauto");
+                .containsExactly("ononauto");
     }
 
     private long statistic(String name, String table) {

@@ -21,6 +21,7 @@ final class Postgres {
         try {
             return EmbeddedPostgres.builder()
                     .setServerConfig("wal_level", walLevel)
+                    .setServerConfig("fsync", System.getProperty("postgres.fsync", "off"))
                     .setServerConfig("outbox.shared_roles", "on")
                     // Without commit timestamps, the starter locks.
                     .setServerConfig("outbox.writers_lock", "on")

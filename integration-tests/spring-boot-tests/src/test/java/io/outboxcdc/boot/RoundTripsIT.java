@@ -17,7 +17,9 @@ import java.sql.SQLException;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.Collections;
+import java.util.HashMap;
 import java.util.List;
+import java.util.Map;
 import java.util.Objects;
 import java.util.stream.IntStream;
 import javax.sql.DataSource;
@@ -113,6 +115,29 @@ class RoundTripsIT extends ListenerFixture {
             System.out.printf(
                     "%s: plain %.0f messages/s; times that: listener %.2f, InboxConsumer %.2f%n",
                     round, plain, listener / plain, consumer / plain);
+        }
+    }
+
+    /** The listeners take turns to go first. The first four rounds only warm up the JIT compiler. */
+    @Test
+    @Tag("benchmark")
+    void printsTheRatesBesideTheDatabase() {
+        // The inbox always waits for its commit, so the plain listener must too.
+        database.execute(
+                "ALTER DATABASE " + column("SELECT current_database()").get(0) + " SET synchronous_commit = on");
+        int messages = Integer.getInteger("round.size", 5_000);
+        startWith(Duration.ZERO, 500, Application.WITHOUT_JPA);
+        for (int round = -3; round <= 6; round++) {
+            burst(messages, 1_000);
+            Map<String, Double> rates = new HashMap<>();
+            for (String name : round % 2 == 0 ? List.of("plain", "listener") : List.of("listener", "plain")) {
+                rates.put(name, rate(consume(name, messages, 500)));
+            }
+            System.out.printf(
+                    "%s: plain %.0f messages/s; times that: listener %.2f%n",
+                    round < 1 ? "Warm-up" : "Round " + round,
+                    rates.get("plain"),
+                    rates.get("listener") / rates.get("plain"));
         }
     }
 

@@ -45,7 +45,7 @@ public final class Inbox {
      */
     private static final String CLAIM_IN_TOPICS = """
             INSERT INTO %s AS stored (consumer, message_id, topics)
-            SELECT ?, id, nullif(ARRAY[topic], '{""}') FROM unnest(?::text[], ?::text[]) AS asked (id, topic) WHERE %s ORDER BY id
+            SELECT ?, id, nullif(ARRAY[topic], '{""}') FROM %s AS asked (id, topic) WHERE %s ORDER BY id
             ON CONFLICT (consumer, message_id) DO UPDATE SET topics = stored.topics || excluded.topics, claimed_at = now()
             WHERE NOT stored.topics @> excluded.topics RETURNING message_id""";
 
@@ -151,12 +151,12 @@ public final class Inbox {
             remaining = remaining.stream()
                     .filter(claim -> !claim.equals(byId.get(claim.id())))
                     .toList();
+            ParameterRows<Claim> asked = new ParameterRows<>(List.copyOf(byId.values()))
+                    .column("text", Claim::id)
+                    .column("text", Claim::topic);
             statements.query(
-                    CLAIM_IN_TOPICS.formatted(table.sql(), DURABLE_COMMIT),
-                    List.of(
-                            consumer,
-                            byId.values().stream().map(Claim::id).toArray(String[]::new),
-                            byId.values().stream().map(Claim::topic).toArray(String[]::new)),
+                    CLAIM_IN_TOPICS.formatted(table.sql(), asked.sql(), DURABLE_COMMIT),
+                    asked.values(List.of(consumer), List.of()),
                     row -> claimed.add(byId.get(requireUnchanged(row.getString(1), byId.keySet()))));
         }
         statements.then(following).run(connection);

@@ -29,7 +29,7 @@ final class MessageStore {
     private static final Instant FIRST_TIME = Instant.parse("-4000-01-01T00:00:00Z");
 
     private static final String HELD_LANES = """
-            SELECT id FROM unnest(?::uuid[]) AS asked (id) CROSS JOIN LATERAL (
+            SELECT id FROM %s AS asked (id) CROSS JOIN LATERAL (
                 SELECT FROM %s WHERE consumer = ? AND lane BETWEEN asked.id AND asked.id ORDER BY lane, seq LIMIT 1) AS head""";
 
     private static final String STORE = """
@@ -78,15 +78,12 @@ final class MessageStore {
 
     /** A query that adds to {@code held} those of the messages' lanes that have stored messages. */
     RoundTrip findHeldLanes(List<InboxMessage> messages, Set<UUID> held) {
-        String[] lanes = messages.stream()
-                .map(InboxMessage::lane)
-                .distinct()
-                .map(UUID::toString)
-                .toArray(String[]::new);
-        return IndexPlans.around(new RoundTrip()
+        List<UUID> lanes = messages.stream().map(InboxMessage::lane).distinct().toList();
+        ParameterRows<UUID> asked = new ParameterRows<>(lanes).column("uuid", lane -> lane);
+        return IndexPlans.aroundOrdered(new RoundTrip()
                 .query(
-                        HELD_LANES.formatted(messageTable),
-                        List.of(lanes, consumer),
+                        HELD_LANES.formatted(asked.sql(), messageTable),
+                        asked.values(List.of(), List.of(consumer)),
                         row -> held.add(row.getObject(1, UUID.class))));
     }
 

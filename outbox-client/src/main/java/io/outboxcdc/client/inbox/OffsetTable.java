@@ -49,7 +49,7 @@ final class OffsetTable {
     private static final String EXTEND = """
             INSERT INTO %s AS stored (consumer, topic, record_partition, range_id, first_offset, next_offset, segment,
                 newest_time, group_id)
-            SELECT ?, *, ? FROM unnest(?::text[], ?::int[], ?::uuid[], ?::bigint[], ?::bigint[], ?::bigint[], ?::bigint[]) ORDER BY 4
+            SELECT ?, *, ? FROM %s AS added ORDER BY 4
             ON CONFLICT (consumer, topic, record_partition, range_id, segment) DO UPDATE
             SET next_offset = greatest(stored.next_offset, excluded.next_offset),
                 segment = greatest(stored.next_offset, excluded.next_offset) / %s,
@@ -93,14 +93,12 @@ final class OffsetTable {
     private final Inbox inbox;
     private final String group;
     private final String table;
-    private final String extendSql;
 
     OffsetTable(InboxContext context, String group) {
         this.group = group;
         this.context = context;
         this.inbox = context.inbox();
         this.table = inbox.table().related("offset").sql();
-        this.extendSql = EXTEND.formatted(table, SEGMENT_OFFSETS);
     }
 
     String group() {
@@ -134,17 +132,19 @@ final class OffsetTable {
 
     /** Extends ranges. It fails if the database has lost part of one, or another consumer has advanced it to a later segment. */
     RoundTrip extend(List<Extension> extensions) {
-        List<Object> parameters =
-                keysOf(extensions.stream().map(Extension::partition).toList());
-        parameters.add(
-                extensions.stream().map(each -> each.range().id().toString()).toArray(String[]::new));
-        parameters.add(
-                extensions.stream().mapToLong(each -> each.range().next()).toArray());
-        parameters.add(extensions.stream().mapToLong(Extension::next).toArray());
-        parameters.add(extensions.stream().mapToLong(Extension::segment).toArray());
-        parameters.add(extensions.stream().mapToLong(Extension::newestTime).toArray());
-        parameters.add(1, group);
-        return new RoundTrip().add(extendSql, parameters, executed -> requireComplete(executed, extensions));
+        ParameterRows<Extension> added = new ParameterRows<>(extensions)
+                .column("text", each -> each.partition().topic())
+                .column("int", each -> each.partition().partition())
+                .column("uuid", each -> each.range().id())
+                .column("bigint", each -> each.range().next())
+                .column("bigint", Extension::next)
+                .column("bigint", Extension::segment)
+                .column("bigint", Extension::newestTime);
+        return new RoundTrip()
+                .add(
+                        EXTEND.formatted(table, added.sql(), SEGMENT_OFFSETS),
+                        added.values(List.of(inbox.consumer(), group), List.of()),
+                        executed -> requireComplete(executed, extensions));
     }
 
     private static void requireComplete(Statement executed, List<Extension> extensions) throws SQLException {
@@ -186,9 +186,9 @@ final class OffsetTable {
     }
 
     private List<Object> keysOf(List<TopicPartition> partitions) {
-        return new ArrayList<>(List.of(
+        return List.of(
                 inbox.consumer(),
                 partitions.stream().map(TopicPartition::topic).toArray(String[]::new),
-                partitions.stream().mapToInt(TopicPartition::partition).toArray()));
+                partitions.stream().mapToInt(TopicPartition::partition).toArray());
     }
 }
