@@ -80,6 +80,7 @@ final class Comparison implements AutoCloseable {
     private @Nullable Withheld withheld;
     private @Nullable RecordMatcher matcher;
     private boolean idsAreUuids;
+    private boolean foundEvent;
     private long oldestMicros = Long.MAX_VALUE;
     private long filtered;
     private long discarded;
@@ -197,6 +198,11 @@ final class Comparison implements AutoCloseable {
         return Instant.EPOCH.plus(oldestMicros, ChronoUnit.MICROS).isBefore(time);
     }
 
+    /** Whether the event that the options name has a record or a dead letter so far. */
+    boolean foundEvent() {
+        return foundEvent;
+    }
+
     long filtered() {
         return filtered;
     }
@@ -217,6 +223,7 @@ final class Comparison implements AutoCloseable {
                     || (!deadLetter && !mayBeDestination(record.topic()))) {
                 return;
             }
+            foundEvent = true;
             sink.found(record, deadLetter);
         }
         int replay = deadLetter ? 0 : ReplayCount.of(record);

@@ -161,8 +161,7 @@ public final class KafkaTopicLog implements TopicLog {
     Set<TopicPartition> outlastingTransactions(Predicate<String> awaited) throws InterruptedException {
         // A topic may have been created since the last listing.
         findPartitions();
-        List<TopicPartition> waitedFor =
-                partitions.stream().filter(each -> awaited.test(each.topic())).toList();
+        List<TopicPartition> waitedFor = partitionsOf(awaited);
         Map<TopicPartition, Long> written = written(waitedFor);
         return Poll.until(() -> stillHidden(waitedFor, written), Set::isEmpty, transactionWait, PAUSE);
     }
@@ -184,13 +183,14 @@ public final class KafkaTopicLog implements TopicLog {
         return offsets(Range::start);
     }
 
-    /** Reads the known partitions to their current ends, from a record time and offsets, or from the beginning. */
+    /** Reads the known partitions of some topics to their current ends, from a record time and offsets, or from the beginning. */
     void read(
+            Predicate<String> topics,
             Optional<Instant> since,
             Map<TopicPartition, Long> offsets,
             TopicScanner.Batches<ConsumerRecord<byte[], byte[]>> batches)
             throws SQLException {
-        List<Range> ranges = kafka.partitionRanges(List.copyOf(partitions)).stream()
+        List<Range> ranges = kafka.partitionRanges(partitionsOf(topics)).stream()
                 .map(range -> range.from(offsets.getOrDefault(range.partition(), 0L)))
                 .toList();
         kafka.read(since.map(time -> since(ranges, time)).orElse(ranges), batch -> {
@@ -218,6 +218,10 @@ public final class KafkaTopicLog implements TopicLog {
 
     private void findPartitions() {
         partitions.addAll(kafka.partitions(searched::contains));
+    }
+
+    private List<TopicPartition> partitionsOf(Predicate<String> topics) {
+        return partitions.stream().filter(each -> topics.test(each.topic())).toList();
     }
 
     private Map<TopicPartition, Long> offsets(Function<Range, Long> bound) {

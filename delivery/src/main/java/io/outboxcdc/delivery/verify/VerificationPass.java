@@ -20,6 +20,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
+import java.util.function.Predicate;
 
 /**
  * One comparison of the outbox with Kafka. It reads the rows in one snapshot, waits until the slots confirm a position after them,
@@ -62,7 +63,7 @@ record VerificationPass(
                         "No topic matches " + options.topics()
                                 + ". Check --topics and --dead-letter-topic, and that the Kafka user has the DESCRIBE and READ ACLs on them.");
             }
-            log.read(options.readSince(), focus.offsets(), batch -> comparison.addRecords(batch, endsBefore));
+            readRecords(comparison, rows, endsBefore);
 
             progress.say("comparing");
             // An open transaction may hide any record, so no row counts as lost meanwhile.
@@ -79,8 +80,29 @@ record VerificationPass(
 
     /** An open producer transaction hides later records. That matters in the dead-letter topics and in the rows' own topics. */
     private boolean awaitsTransactions(String topic, Comparison comparison) {
-        return !options.readUncommitted()
-                && (Destination.matches(options.topics().deadLetters(), topic) || comparison.mayBeDestination(topic));
+        return !options.readUncommitted() && isExpected(topic, comparison);
+    }
+
+    private boolean isExpected(String topic, Comparison comparison) {
+        return Destination.matches(options.topics().deadLetters(), topic) || comparison.mayBeDestination(topic);
+    }
+
+    /**
+     * Reads the topics. For a single row, any topic other than the expected ones can only have a rerouted dead letter, so those
+     * are read only if the event was not found.
+     */
+    private void readRecords(Comparison comparison, RowsRead rows, Map<TopicPartition, Long> endsBefore)
+            throws SQLException {
+        boolean singleRow = options.eventId().isPresent() && rows.rows() == 1;
+        Predicate<String> first = topic -> !singleRow || isExpected(topic, comparison);
+        log.read(first, options.readSince(), focus.offsets(), batch -> comparison.addRecords(batch, endsBefore));
+        if (singleRow && !comparison.foundEvent()) {
+            log.read(
+                    first.negate(),
+                    options.readSince(),
+                    focus.offsets(),
+                    batch -> comparison.addRecords(batch, endsBefore));
+        }
     }
 
     /** Whether it can be right that no topic exists. Otherwise the options or the ACLs are wrong. */

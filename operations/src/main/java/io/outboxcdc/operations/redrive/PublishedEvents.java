@@ -5,11 +5,14 @@ import io.outboxcdc.delivery.rule.Route;
 import io.outboxcdc.delivery.rule.Routes;
 import io.outboxcdc.delivery.topic.EventTopics;
 import io.outboxcdc.operations.redrive.RedrivePlan.Fact;
+import io.outboxcdc.pipeline.postgres.Sql;
 
 import java.sql.SQLException;
 import java.util.HashSet;
 import java.util.List;
+import java.util.Map;
 import java.util.Set;
+import java.util.stream.Collectors;
 
 /**
  * Adds to a redrive's plan what consumers have been sent since. {@link RedrivePlanner} describes the tables {@code plan},
@@ -25,6 +28,15 @@ record PublishedEvents(LetterSource source, SentRecords sent, Set<String> uncrea
                 WHERE sent.is_uuid AND (plan.entry IS NULL OR plan.aggregate_type <> plan.original_type OR route.target IS NULL)
                     OR route.target IS NOT NULL AND (route.topics IS NULL OR sent.topic = ANY (route.topics))
                         AND (sent.is_uuid OR sent.record_key = plan.record_key))""";
+
+    /** Whether a planned event's record or its successors may be outside the topics of its route; see {@link #MARK_IN_TOPIC}. */
+    private static final String MAY_BE_ANYWHERE = """
+            EXISTS (SELECT FROM plan LEFT JOIN route USING (target, aggregate_type)
+                WHERE plan.entry IS NULL OR plan.aggregate_type IS DISTINCT FROM plan.original_type OR route.topics IS NULL)""";
+
+    /** Whether a replay of a deleted row lacks its first record, which may be in another topic; see {@link #MARK_OVERTAKEN_BY_RECORD}. */
+    private static final String REPLAY_WITHOUT_ORIGINAL = """
+            EXISTS (SELECT id FROM sent WHERE replayed EXCEPT SELECT id FROM sent WHERE NOT replayed EXCEPT SELECT id FROM neighbour)""";
 
     private static final String MARK_UNROUTABLE = """
             UPDATE plan SET facts = facts || ?::text
@@ -66,7 +78,7 @@ record PublishedEvents(LetterSource source, SentRecords sent, Set<String> uncrea
                         OR plan.millis <= CASE WHEN own.rank IS NULL OR plan.repeated AND own.written IS NULL
                             THEN last.millis ELSE last.millis_without_row END))""";
 
-    /** Reads the routes of the planned events, and their topics from the last of the checkpoints. */
+    /** Reads the routes of the planned events, and their topics from the last of the checkpoints. Reads the other topics only if they can change the plan. */
     static PublishedEvents read(LetterSource source, Checkpoints start) throws SQLException {
         Set<String> existing = source.kafka().topics();
         List<Route> routes = new Routes(source.outbox(), source.topics(), existing, topic -> false)
@@ -76,14 +88,17 @@ record PublishedEvents(LetterSource source, SentRecords sent, Set<String> uncrea
                         table -> "SELECT DISTINCT aggregate_type FROM plan WHERE target = "
                                 + source.tables().indexOf(table));
         EventTopics names = source.topics().avoiding(source.kafka().offlineTopics());
-        List<String> topics = existing.stream()
+        Map<Boolean, List<String>> byExpected = existing.stream()
                 .filter(topic -> names.contains(topic) && !names.deadLetters().contains(topic))
                 .filter(topic -> names.origin() != EventTopics.Origin.ANY
                         || routes.stream().anyMatch(route -> route.expects(topic)))
-                .toList();
+                .collect(Collectors.partitioningBy(topic -> routes.stream().anyMatch(route -> route.expects(topic))));
 
         SentRecords sent = new SentRecords(source);
-        sent.load(topics, start);
+        sent.load(byExpected.getOrDefault(true, List.of()), start);
+        if (Sql.isTrue(source.connection(), MAY_BE_ANYWHERE + " OR " + REPLAY_WITHOUT_ORIGINAL)) {
+            sent.load(byExpected.getOrDefault(false, List.of()), start);
+        }
         return new PublishedEvents(source, sent, uncreatedTypes(source, routes, existing));
     }
 

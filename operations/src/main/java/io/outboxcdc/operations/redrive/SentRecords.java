@@ -41,7 +41,7 @@ record SentRecords(LetterSource source) {
         return HexFormat.of().formatHex(RecordText.key(record).getBytes(UTF_8));
     }
 
-    /** Fills the table from these topics, starting at the last of the checkpoints. */
+    /** Adds the records of these topics, starting at the last of the checkpoints. */
     void load(List<String> topics, Checkpoints start) throws SQLException {
         IdFilter filter = idsAndKeys();
         long since = Sql.number(source.connection(), "SELECT min(millis) FROM plan") - CLOCK_SKEW.toMillis();
