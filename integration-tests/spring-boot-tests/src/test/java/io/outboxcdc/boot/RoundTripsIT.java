@@ -71,7 +71,7 @@ class RoundTripsIT extends ListenerFixture {
 
     /** With one record per poll, so that whatever a poll costs is counted too. */
     @ParameterizedTest
-    @Tag("full")
+    @Tag("ci")
     @ValueSource(strings = {Application.WITHOUT_JPA, "spring.autoconfigure.exclude="})
     void theInboxAddsOneRoundTripToATransaction(String manager) throws Exception {
         startWith(Duration.ZERO, 1, manager);
