@@ -47,6 +47,7 @@ class ReleaseUpgradeIT {
     private static final Path CURRENT = TestHome.path();
     private static final String ORDERS = "outbox.event.order";
     private static final String LETTERS = "outbox.dead-letter";
+    private static final String CONVERSION = "event.converting.failure.handling.mode";
     private static final String SQL_OBJECTS = """
             SELECT string_agg(name, E'\\n') FROM (
                 SELECT format('%s.%s %s', table_name, column_name, data_type) FROM information_schema.columns
@@ -59,6 +60,7 @@ class ReleaseUpgradeIT {
     private static final List<UUID> held = new ArrayList<>();
 
     private static ReleasedPipeline pipeline;
+    private static Path connectorFile;
     private static OutboxTable outbox;
     private static List<String> releasedObjects;
     private static UUID delivered;
@@ -67,7 +69,7 @@ class ReleaseUpgradeIT {
     static void runTheRelease(@TempDir Path folder) throws Exception {
         pipeline = new ReleasedPipeline(folder);
         outbox = pipeline.outbox;
-        pipeline.install();
+        connectorFile = pipeline.installWithout(CONVERSION);
         releasedObjects = outbox.text(SQL_OBJECTS).lines().toList();
         outbox.execute("""
                 INSERT INTO inbox_message (consumer, message_id, lane, topic, record_partition, record_offset, record_time,
@@ -108,6 +110,22 @@ class ReleaseUpgradeIT {
 
     @Test
     @Order(2)
+    void doctorNamesTheStepsThatThePipelineNeedsUntilTheyAreTaken() throws Exception {
+        List<String> before = doctor();
+
+        pipeline.run("deploy " + connectorFile + " --set " + CONVERSION + "=fail").expect(0);
+        pipeline.assertDelivers();
+
+        List<String> after = doctor();
+        assertThat(before).filteredOn(code -> !after.contains(code)).containsExactly(CONVERSION);
+        assertThat(after).as("for the shipped file").isSubsetOf("RECOVERY_LOGIN");
+
+        outbox.insert(OutboxRow.of("tenant").headers("{\"ID\": \"7\"}"));
+        assertThat(doctor()).contains("HEADER_RESERVED");
+    }
+
+    @Test
+    @Order(3)
     void theDocumentedUpgradeUnderLoadKeepsTheHoldAndItsIncident() throws Exception {
         try (TestWebhook webhook = new TestWebhook();
                 NumberedLoad load = new NumberedLoad(pipeline.stack.postgres(), "load")) {
@@ -129,7 +147,7 @@ class ReleaseUpgradeIT {
                 awaitAudit();
                 assertThat(JsonKeys.of(TestMonitors.json(monitor.url(), "api/status")))
                         .containsAll(statusKeys);
-                assertThat(pipeline.run("doctor").expect(0).output()).doesNotContain("SCHEMA_VERSION");
+                assertThat(doctor()).doesNotContain("SCHEMA_VERSION", "HEADER_RESERVED");
 
                 assertRedriveReleasesTheHold();
 
@@ -146,7 +164,7 @@ class ReleaseUpgradeIT {
     }
 
     @Test
-    @Order(3)
+    @Order(4)
     void theReleasedPluginTakesTheTaskBack() throws Exception {
         pipeline.run("deploy " + ConnectorVariant.file("outbox-connector.json")).expect(0);
         pipeline.assertDelivers();
@@ -168,7 +186,7 @@ class ReleaseUpgradeIT {
     }
 
     @Test
-    @Order(4)
+    @Order(5)
     void theReleasedCommandRecoversASlotOnTheNewSchema() throws Exception {
         pipeline.stack.connect().stop("outbox");
         await().atMost(SOON).until(outbox::slotIsFree);
@@ -182,7 +200,7 @@ class ReleaseUpgradeIT {
     }
 
     @Test
-    @Order(5)
+    @Order(6)
     void theRelayRecoversTheReleasedRelaysBatchFromItsNote() throws Exception {
         pipeline.stack.connect().delete("outbox");
         await().atMost(SOON).until(outbox::slotIsFree);
@@ -208,7 +226,7 @@ class ReleaseUpgradeIT {
     }
 
     @Test
-    @Order(6)
+    @Order(7)
     void aNewInstallationHasEveryReleasedSqlObject() throws Exception {
         StackReset.removeConnectors(pipeline.stack.connect());
         StackReset.apply(pipeline.stack);
@@ -216,6 +234,10 @@ class ReleaseUpgradeIT {
         pipeline.applySql(CURRENT);
 
         assertThat(outbox.text(SQL_OBJECTS).lines()).containsAll(releasedObjects);
+    }
+
+    private static List<String> doctor() throws Exception {
+        return pipeline.run("doctor --output=json").expect(0).json().required("findings").findValuesAsText("code");
     }
 
     private static void upgradeTheSchema(NumberedLoad load) throws Exception {

@@ -56,11 +56,13 @@ final class ReleasedPipeline implements AutoCloseable {
         topics = new Topics(stack);
     }
 
-    /** Installs the release's schema and its shipped connector, set to hold aggregates. */
-    void install() throws IOException, SQLException {
+    /** Installs the release's schema and its shipped connector, set to hold aggregates, and returns that connector's file. */
+    Path installWithout(String setting) throws IOException, SQLException {
         Map<String, String> connector = installSchema();
         connector.put("transforms.outbox.on.invalid.event", "hold");
+        connector.remove(setting);
         stack.connect().put("outbox", ConnectorVariant.json(connector));
+        return Files.writeString(folder.resolve("connector.json"), ConnectorVariant.json(connector));
     }
 
     /** Returns the settings of the release's shipped connector. */

@@ -126,6 +126,9 @@ public record DoctorReport(Pipeline pipeline, List<Finding> findings) {
         try {
             Deployment.Plan plan = deployment.plan();
             findings.addAll(plan.problems());
+            if (plan.complete()) {
+                findings.addAll(UpgradeSteps.ofDeployed(deployment.connect(), deployed));
+            }
             if (!plan.complete()) {
                 findings.addAll(checkSettings(deployed));
             } else if (awaitProgress && findings.stream().noneMatch(Finding::blocksDeployment)) {

@@ -63,7 +63,7 @@ public final class SchemaCheck {
     }
 
     /** Of several installed versions, Connect runs the newest unless the connector pins one. */
-    static Optional<SchemaVersion> pluginVersion(JsonNode plugins, Map<String, String> settings) {
+    public static Optional<SchemaVersion> pluginVersion(JsonNode plugins, Map<String, String> settings) {
         boolean usesPlugin = settings.values().stream().anyMatch(PLUGIN_CLASS);
         List<SchemaVersion> versions = new ArrayList<>();
         for (JsonNode plugin : plugins) {
