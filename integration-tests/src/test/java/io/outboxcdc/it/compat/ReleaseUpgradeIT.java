@@ -113,7 +113,8 @@ class ReleaseUpgradeIT {
     void doctorNamesTheStepsThatThePipelineNeedsUntilTheyAreTaken() throws Exception {
         List<String> before = doctor();
 
-        pipeline.run("deploy " + connectorFile + " --set " + CONVERSION + "=fail").expect(0);
+        pipeline.run("deploy " + connectorFile + " --set " + CONVERSION + "=fail")
+                .expect(0);
         pipeline.assertDelivers();
 
         List<String> after = doctor();
@@ -237,7 +238,11 @@ class ReleaseUpgradeIT {
     }
 
     private static List<String> doctor() throws Exception {
-        return pipeline.run("doctor --output=json").expect(0).json().required("findings").findValuesAsText("code");
+        return pipeline.run("doctor --output=json")
+                .expect(0)
+                .json()
+                .required("findings")
+                .findValuesAsText("code");
     }
 
     private static void upgradeTheSchema(NumberedLoad load) throws Exception {

@@ -6,17 +6,17 @@ import io.outboxcdc.operations.schema.SchemaVersion;
 import io.outboxcdc.pipeline.check.Facts;
 import io.outboxcdc.pipeline.check.finding.Finding;
 import io.outboxcdc.pipeline.connect.ConnectClient;
+import io.outboxcdc.pipeline.kafka.KafkaCluster;
+import io.outboxcdc.pipeline.model.ConnectorSettings;
 import io.outboxcdc.pipeline.model.Pipeline;
 import io.outboxcdc.pipeline.model.Router;
-import io.outboxcdc.pipeline.kafka.KafkaCluster;
+import io.outboxcdc.pipeline.postgres.DatabaseAddress;
 import io.outboxcdc.pipeline.postgres.Sql;
 import io.outboxcdc.pipeline.postgres.SqlErrors;
-import io.outboxcdc.sql.internal.task.SqlTransactions;
 import io.outboxcdc.pipeline.postgres.catalog.CatalogReader;
 import io.outboxcdc.pipeline.postgres.catalog.CatalogTable;
 import io.outboxcdc.router.internal.link.LaterTransforms;
-import io.outboxcdc.pipeline.model.ConnectorSettings;
-import io.outboxcdc.pipeline.postgres.DatabaseAddress;
+import io.outboxcdc.sql.internal.task.SqlTransactions;
 
 import java.sql.Connection;
 import java.sql.SQLException;
@@ -71,7 +71,7 @@ public final class UpgradeSteps {
         return findings;
     }
 
-    /** @param topics the cluster's topics; empty if they are unknown */
+    /** Finds the settings whose effect changes. {@code topics} are the cluster's, or empty if they are unknown. */
     public List<Finding> ofSettings(Optional<Set<String>> topics) {
         List<Finding> findings = new ArrayList<>();
         if (getsDefault(MESSAGES) && mayPublishMessages(topics)) {
@@ -102,7 +102,10 @@ public final class UpgradeSteps {
                                 + "=true after you have replaced the plugin."));
             }
             String limit = router.setting("route.topic.max.count");
-            if (upgraded.usesOutboxConnector() && !router.stock() && given.text(limit).isEmpty() && eventTopics > MANY_TOPICS) {
+            if (upgraded.usesOutboxConnector()
+                    && !router.stock()
+                    && given.text(limit).isEmpty()
+                    && eventTopics > MANY_TOPICS) {
                 findings.add(Finding.warning(
                         "route.topic.max.count",
                         "router",
@@ -135,7 +138,8 @@ public final class UpgradeSteps {
             if (!table.hasRegistry()) {
                 continue;
             }
-            for (String header : Sql.texts(connection, RESERVED_HEADERS.formatted(table.id().sql()))) {
+            for (String header :
+                    Sql.texts(connection, RESERVED_HEADERS.formatted(table.id().sql()))) {
                 findings.add(Finding.warning(
                         "HEADER_RESERVED",
                         "table " + table.id().unquoted(),
@@ -148,7 +152,8 @@ public final class UpgradeSteps {
     }
 
     private boolean getsDefault(String setting) {
-        return given.text(setting).isEmpty() && upgraded.settings().text(setting).isPresent();
+        return given.text(setting).isEmpty()
+                && upgraded.settings().text(setting).isPresent();
     }
 
     /** The connector creates that topic for its first message, unless a transform sends it elsewhere. */

@@ -89,6 +89,9 @@ record RowWriter(MappedTable outbox, int target, String queue, Optional<RowOrigi
                     "A replay deletes and reinserts rows of " + outbox.name() + ", which would trigger foreign key "
                             + String.join(", ", keys) + ". Drop it, or make it NO ACTION and INITIALLY DEFERRED.");
         }
+        // A stored event may have a header that the outbox now reserves. Its check exempts this setting, as for a
+        // restore.
+        Sql.execute(connection, "SET LOCAL check_function_bodies = off");
         // Fails now, before anything has changed, if a privilege or the replica identity is missing.
         Sql.execute(connection, "EXPLAIN DELETE FROM " + table);
         Sql.execute(

@@ -82,6 +82,7 @@ class UpgradeStepsTest {
     }
 
     private List<String> codes() {
-        return new UpgradeSteps(settings).ofSettings(Optional.of(topics)).stream().map(Finding::code).toList();
+        return new UpgradeSteps(settings)
+                .ofSettings(Optional.of(topics)).stream().map(Finding::code).toList();
     }
 }

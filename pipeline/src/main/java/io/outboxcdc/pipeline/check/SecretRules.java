@@ -41,7 +41,7 @@ public final class SecretRules {
                         key,
                         problem,
                         "Use a config provider, such as ${env:OUTBOX_DB_PASSWORD}."
- + " If Connect has stored this secret, also change it, because its configuration topic keeps old values.");
+                                + " If Connect has stored this secret, also change it, because its configuration topic keeps old values.");
             }
         });
     }

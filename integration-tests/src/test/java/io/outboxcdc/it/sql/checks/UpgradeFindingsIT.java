@@ -46,7 +46,8 @@ class UpgradeFindingsIT extends EachPostgresVersion {
 
     @ParameterizedTest
     @ValueSource(booleans = {false, true})
-    void aStoredEventWithAReservedHeaderIsRecoveredAfterTheUpgrade(boolean byHand, @TempDir Path folder) throws Exception {
+    void aStoredEventWithAReservedHeaderIsRecoveredAfterTheUpgrade(boolean byHand, @TempDir Path folder)
+            throws Exception {
         database.install(SchemaUpgradeIT.released("0.11.0"));
         database.run(withHeader("ID"), withHeader("tenant-id"));
         database.apply();
@@ -61,7 +62,9 @@ class UpgradeFindingsIT extends EachPostgresVersion {
     }
 
     private List<String> codes() {
-        return STEPS.ofRows(Recovery.address(database)).stream().map(Finding::code).toList();
+        return STEPS.ofRows(Recovery.address(database)).stream()
+                .map(Finding::code)
+                .toList();
     }
 
     private static String withHeader(String name) {
