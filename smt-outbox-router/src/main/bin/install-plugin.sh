@@ -184,4 +184,6 @@ elif [ -z "$selected" ]; then
   refuse "$first has no Debezium connector that the plugin works with. Pass the worker's plugin.path."
 fi
 each_line add_jar "$selected"
+[ "$(services_of "$name")" -ge 2 ] ||
+  echo "$name lacks SecretFileProvider. A worker that names it will not start, so first replace it with Kafka's FileConfigProvider." >&2
 echo "Restart the worker to load it."

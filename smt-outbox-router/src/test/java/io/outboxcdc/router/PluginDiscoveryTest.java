@@ -1,5 +1,6 @@
 package io.outboxcdc.router;
 
+import org.apache.kafka.common.config.provider.ConfigProvider;
 import org.apache.kafka.connect.source.SourceConnector;
 import org.apache.kafka.connect.storage.Converter;
 import org.apache.kafka.connect.transforms.Transformation;
@@ -21,7 +22,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 class PluginDiscoveryTest {
 
     @ParameterizedTest
-    @ValueSource(classes = {Transformation.class, Converter.class, SourceConnector.class})
+    @ValueSource(classes = {Transformation.class, Converter.class, SourceConnector.class, ConfigProvider.class})
     void everyPluginClassIsNamedInItsServiceFile(Class<?> kind) throws Exception {
         Set<String> named = ServiceLoader.load(kind).stream()
                 .map(provider -> provider.type().getName())

@@ -63,6 +63,8 @@ record ConnectWorker(int number, StackContext stack) {
                 stack.runtime().plugins().toString(),
                 "config.providers.file.param.allowed.paths",
                 folder.toString()));
+        // The stack's Connect enforces allowed.paths itself, and must also start with a plugin of another release.
+        settings.put("config.providers.file.class", "org.apache.kafka.common.config.provider.FileConfigProvider");
         settings.putAll(Map.of("offset.storage.partitions", "1", "status.storage.partitions", "1"));
         // The stack's own brokers are of a release that is safe for transactions.
         settings.put("exactly.once.source.support", "enabled");

@@ -4,15 +4,19 @@ import io.outboxcdc.it.faults.WorkerInstallation;
 import io.outboxcdc.it.fixture.ConnectCalls;
 import io.outboxcdc.it.fixture.ConnectorVariant;
 import io.outboxcdc.it.fixture.ConvertedOutbox;
+import io.outboxcdc.it.fixture.DocumentedBlocks;
 import io.outboxcdc.it.fixture.OutboxTable;
 import io.outboxcdc.it.fixture.Releases;
 import io.outboxcdc.it.fixture.RequiresProgram;
+import io.outboxcdc.it.fixture.SecuredPipeline;
 import io.outboxcdc.it.fixture.SharedPipeline;
 import io.outboxcdc.it.fixture.TestStacks;
 import io.outboxcdc.it.fixture.Topics;
 import io.outboxcdc.it.fixture.WorkerMetrics;
 import io.outboxcdc.pipeline.connect.ConnectClient;
 import io.outboxcdc.pipeline.connect.ReportedState;
+import io.outboxcdc.stack.ConnectRest;
+import io.outboxcdc.stack.ConnectorStatus;
 import io.outboxcdc.stack.OutboxPipeline;
 import io.outboxcdc.stack.StackOptions;
 import org.junit.jupiter.api.AfterAll;
@@ -30,6 +34,8 @@ import java.nio.file.Path;
 import java.sql.Connection;
 import java.time.Duration;
 import java.util.List;
+import java.util.Map;
+import java.util.Optional;
 import java.util.UUID;
 import java.util.stream.Collectors;
 import java.util.stream.IntStream;
@@ -44,6 +50,7 @@ import static org.awaitility.Awaitility.await;
 class SupportedVersionsIT {
 
     private static final Duration SOON = Duration.ofSeconds(90);
+    private static final String PROVIDER = "config.providers.file.class";
     private static final int INVALID_ROW = 550;
     private static final List<String> EVENTS = IntStream.rangeClosed(0, 1_000)
             .filter(row -> row != INVALID_ROW)
@@ -118,6 +125,7 @@ class SupportedVersionsIT {
                 .contains("Reading slot ")
                 .doesNotContain("Cannot access the task", "Cannot read topic settings", "Cannot tune");
         assertARejectedEventBecomesALetter();
+        assertOnlyTheSecretsFolderIsRead(connector);
     }
 
     @ParameterizedTest(name = "Connect {0}, Debezium {1}")
@@ -144,7 +152,12 @@ class SupportedVersionsIT {
         Releases.install(installation, connect, debezium);
         if (pipeline == null) {
             SharedPipeline.stopIdle();
-            pipeline = TestStacks.startWithoutConnector(StackOptions.of(home));
+            pipeline = TestStacks.startWithoutConnector(StackOptions.of(home)
+                    .withWorkerSettings(Map.of(
+                            PROVIDER,
+                            SecuredPipeline.properties(DocumentedBlocks.of("README.md", "properties")
+                                            .get(0))
+                                    .getOrDefault(PROVIDER, ""))));
         } else {
             pipeline.stack().connectProcess().start();
         }
@@ -185,6 +198,26 @@ class SupportedVersionsIT {
             assertThat(Topics.headers(outbox.await(outbox.letters(), rejected)))
                     .contains("outbox.error.reason=TRANSFORM_FAILED");
         }
+    }
+
+    /** Connect quotes an invalid value in its answer, so validation shows what the README's provider has resolved. */
+    private void assertOnlyTheSecretsFolderIsRead(ConnectorVariant connector) throws Exception {
+        Path secrets = pipeline.stack().workFolder().resolve("connect");
+        Path inside = Files.writeString(secrets.resolve("inside"), "key=of-the-connector");
+        Path outside = Files.writeString(secrets.resolveSibling("connect-outside"), "key=of-the-worker");
+
+        assertThat(validation(connector, inside)).contains("of-the-connector");
+        for (Path file : List.of(outside, secrets.resolve("../connect-outside"))) {
+            assertThat(validation(connector, file)).doesNotContain("of-the-worker");
+        }
+    }
+
+    private String validation(ConnectorVariant connector, Path file) throws Exception {
+        Map<String, String> settings = ConnectorVariant.settings(connector.json());
+        settings.put("errors.retry.timeout", "${file:" + file + ":key}");
+        return new ConnectClient(pipeline.stack().connectUrl(), Optional.empty(), Optional.empty(), SOON)
+                .validate(name, settings)
+                .toString();
     }
 
     private String awaitFailure() {
