@@ -147,6 +147,11 @@ public final class DeliveryGuard {
         }
     }
 
+    /** To be called when Connect has committed the task's offsets. */
+    public void offsetsCommitted() {
+        watch.earlyOffsets.ifPresent(EarlyOffsets::committed);
+    }
+
     /** Returns an event as Connect is to send it, or null if a later transform drops it. */
     public @Nullable SourceRecord finishEvent(SourceRecord event, boolean schemaIsInferred) throws RejectedException {
         SourceRecord sent = chain.isPresent() ? chain.get().finishEvent(event, schemaIsInferred) : event;

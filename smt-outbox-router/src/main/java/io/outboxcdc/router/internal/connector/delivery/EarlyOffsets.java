@@ -4,32 +4,53 @@ import java.time.Duration;
 import java.util.function.LongSupplier;
 
 /**
- * Stores a new task's offsets without waiting for Connect's default interval of a minute. Only a stored offset proves delivery, and a
- * deployment waits for that. It ends before Connect's first commit, and runs on the task's thread like Connect's last one, because two
- * concurrent commits could store their offsets in the wrong order.
+ * Stores a task's offsets without waiting for Connect's default interval of a minute. Only a stored offset proves delivery, and a
+ * deployment waits for that. Two concurrent commits could store their offsets in the wrong order, so this runs on the task's thread like
+ * Connect's last commit, and pauses before each of Connect's own, which comes a minute after the end of the previous one.
  */
 final class EarlyOffsets {
 
-    private static final long INTERVAL_NANOS = Duration.ofSeconds(2).toNanos();
-    private static final long PERIOD_NANOS = Duration.ofSeconds(40).toNanos();
+    private static final long FIRST_INTERVAL_NANOS = Duration.ofSeconds(2).toNanos();
+    private static final long FIRST_PERIOD_NANOS = Duration.ofSeconds(40).toNanos();
+    private static final long INTERVAL_NANOS = Duration.ofSeconds(5).toNanos();
+    private static final long PERIOD_NANOS = Duration.ofSeconds(54).toNanos();
+
+    /** The time during which Connect does not commit. */
+    private record Window(long endNanos, long intervalNanos) {}
 
     private final Runnable commit;
     private final LongSupplier nanoTime;
-    private final long startNanos;
-    private long lastNanos;
+    private volatile Window window;
+    private volatile boolean storing;
+    private volatile long lastNanos;
 
     EarlyOffsets(Runnable commit, LongSupplier nanoTime) {
         this.commit = commit;
         this.nanoTime = nanoTime;
-        startNanos = nanoTime.getAsLong();
-        lastNanos = startNanos;
+        lastNanos = nanoTime.getAsLong();
+        // Connect began its first minute before it started the task.
+        window = new Window(lastNanos + FIRST_PERIOD_NANOS, FIRST_INTERVAL_NANOS);
     }
 
     void storeIfDue() {
         long now = nanoTime.getAsLong();
-        if (now - startNanos < PERIOD_NANOS && now - lastNanos >= INTERVAL_NANOS) {
-            commit.run();
+        Window current = window;
+        if (now - current.endNanos < 0 && now - lastNanos >= current.intervalNanos) {
+            storing = true;
+            try {
+                commit.run();
+            } finally {
+                storing = false;
+            }
             lastNanos = nanoTime.getAsLong();
+        }
+    }
+
+    /** To be called at the end of every commit, on any thread. */
+    void committed() {
+        if (!storing) {
+            lastNanos = nanoTime.getAsLong();
+            window = new Window(lastNanos + PERIOD_NANOS, INTERVAL_NANOS);
         }
     }
 }

@@ -146,6 +146,7 @@ public final class TaskDelivery {
 
     /** Call it when the runtime has stored an offset. */
     public void commit() {
+        guard.ifPresent(DeliveryGuard::offsetsCommitted);
         if (exactlyOnce) {
             committed.transactionCommitted().ifPresent(link::committed);
         }
