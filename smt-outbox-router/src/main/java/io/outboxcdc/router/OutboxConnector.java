@@ -7,6 +7,7 @@ import io.outboxcdc.router.internal.connector.delivery.GuardOption;
 import io.outboxcdc.router.internal.connector.delivery.RequestsInFlight;
 import io.outboxcdc.router.internal.connector.routers.HoldOptions;
 import io.outboxcdc.sql.internal.task.ConnectorDefaults;
+import io.outboxcdc.sql.internal.task.OutboxName;
 import io.outboxcdc.sql.internal.task.UnsafeSetting;
 import org.apache.kafka.common.config.Config;
 import org.apache.kafka.common.config.ConfigDef;
@@ -46,6 +47,10 @@ public final class OutboxConnector extends PostgresConnector {
     /** On request, the result also says which server the connector would read. */
     @Override
     public Config validate(Map<String, String> settings) {
+        if (OutboxName.isForgottenIn(settings)) {
+            return new Config(
+                    List.of(new ConfigValue(OutboxName.OPTION, null, List.of(), List.of(OutboxName.HOW_TO_SET))));
+        }
         Map<String, String> effective = ConnectorDefaults.addTo(settings);
         return refuseUnsafe(effective, IdentityProbe.answer(effective, super.validate(effective)));
     }

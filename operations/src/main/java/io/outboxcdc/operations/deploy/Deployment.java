@@ -62,6 +62,10 @@ public record Deployment(ConnectClient connect, ConnectReader connectReader, Dep
 
     /** Checks the configuration without a worker. */
     public static List<Finding> checkOffline(DeploymentRequest request) {
+        Optional<Finding> unnamed = NameReview.finding(request.settings(), Optional.empty());
+        if (unnamed.isPresent()) {
+            return List.of(unnamed.get());
+        }
         List<Finding> problems = new ArrayList<>(ofSettings(request));
         problems.addAll(WorkerReview.problems(
                 request.settings(), new ConfigCheck(KnownSettings.of(request.settings()), Map.of())));
@@ -76,6 +80,10 @@ public record Deployment(ConnectClient connect, ConnectReader connectReader, Dep
 
     /** Runs all checks and changes nothing. */
     public Plan plan() throws InterruptedException {
+        Optional<Finding> misnamed = NameReview.finding(request.settings(), request.database());
+        if (misnamed.isPresent()) {
+            return new Plan(false, Optional.empty(), List.of(misnamed.get()), List.of());
+        }
         List<Finding> problems = new ArrayList<>();
         ConfigCheck check;
         try {

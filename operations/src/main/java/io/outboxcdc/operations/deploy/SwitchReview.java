@@ -68,7 +68,8 @@ record SwitchReview(Pipeline running, Pipeline next, Optional<DatabaseAddress> d
 
     private List<Finding> invalidRows(Router router, List<CatalogTable> tables) {
         List<Finding> findings = new ArrayList<>();
-        String effect = ": the stock router publishes such a row, but for OutboxRouter it is invalid";
+        String effect = ": the stock router accepts such a row, but for OutboxRouter it is invalid"
+                + (precedesFilter(router) ? ", even if a later filter would drop it" : "");
         String keep = "To keep those records, set " + router.setting(COMPATIBLE) + "=true";
         // No column type rules out a blank text, so this one does not depend on the table.
         findings.add(Finding.warning(
@@ -98,6 +99,13 @@ record SwitchReview(Pipeline running, Pipeline next, Optional<DatabaseAddress> d
                         "the key in " + table + " may be NULL" + effect,
                         keep + ".")));
         return findings;
+    }
+
+    private boolean precedesFilter(Router router) {
+        return next.settings().list("transforms").stream()
+                .dropWhile(alias -> !alias.equals(router.alias()))
+                .anyMatch(alias ->
+                        next.settings().plugin("transforms." + alias + ".type").equals("Filter"));
     }
 
     private static Optional<Finding> expansion(Router router) {

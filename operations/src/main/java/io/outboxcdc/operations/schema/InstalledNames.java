@@ -41,13 +41,7 @@ public final class InstalledNames {
     public static PipelineNames resolve(
             Connection connection, Optional<String> name, Optional<TableName> outbox, Optional<TableName> inbox)
             throws SQLException {
-        List<Found> all = Sql.list(
-                connection,
-                TABLES,
-                row -> new Found(
-                        row.getString(1).replace('_', '-'),
-                        row.getBoolean(2),
-                        new TableName(row.getString(3), row.getString(4))));
+        List<Found> all = all(connection);
         Optional<TableName> given = outbox.or(() -> inbox);
         String pipeline = name.or(() -> single(
                         "--name",
@@ -69,6 +63,25 @@ public final class InstalledNames {
                     + ", not " + outboxTable + ". Correct the table, or give a new pipeline its own --name.");
         }
         return new PipelineNames(pipeline, outboxTable, inboxTable);
+    }
+
+    /** The names of the pipelines that have an outbox in this database. */
+    public static List<String> ofOutboxes(Connection connection) throws SQLException {
+        return all(connection).stream()
+                .filter(found -> !found.isInbox())
+                .map(Found::name)
+                .distinct()
+                .toList();
+    }
+
+    private static List<Found> all(Connection connection) throws SQLException {
+        return Sql.list(
+                connection,
+                TABLES,
+                row -> new Found(
+                        row.getString(1).replace('_', '-'),
+                        row.getBoolean(2),
+                        new TableName(row.getString(3), row.getString(4))));
     }
 
     private static Stream<TableName> tables(List<Found> all, boolean inboxes) {

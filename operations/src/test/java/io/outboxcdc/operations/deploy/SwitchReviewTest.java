@@ -37,6 +37,16 @@ class SwitchReviewTest {
     }
 
     @Test
+    void aLaterFilterDoesNotMakeAnInvalidRowHarmless() {
+        settings.putAll(Map.of(
+                "transforms", "outbox,drop", "transforms.drop.type", "org.apache.kafka.connect.transforms.Filter"));
+
+        assertThat(review(STOCK, OURS))
+                .isNotEmpty()
+                .allMatch(finding -> finding.problem().contains("filter"));
+    }
+
+    @Test
     void theSizeLimitIsANoteUnlessTheProducerAcceptsLargerRecords() {
         settings.put(COMPATIBLE, "true");
         settings.remove(MAX_BYTES);

@@ -5,6 +5,7 @@ import java.util.Map;
 import java.util.Objects;
 import java.util.Optional;
 import java.util.regex.Pattern;
+import java.util.stream.Stream;
 
 /** The name under which {@code schema apply} installed an outbox, and the names and settings that follow from it. */
 public record OutboxName(String name) {
@@ -12,12 +13,21 @@ public record OutboxName(String name) {
     /** The connector's option. Without it, Debezium's defaults apply, since another slot or snapshot mode would skip events. */
     public static final String OPTION = "outbox.name";
 
+    public static final String HOW_TO_SET =
+            "Set " + OPTION + " to the --name of outboxctl schema apply, which is outbox by default.";
+
     private static final Pattern VALID = Pattern.compile("(?!pg(?:[_-]|$))[a-z][a-z0-9_-]{0,35}");
 
     public static Optional<OutboxName> in(Map<String, String> connector) {
         return Optional.of(Objects.toString(connector.get(OPTION), "").strip())
                 .filter(name -> !name.isEmpty())
                 .map(OutboxName::new);
+    }
+
+    /** Whether an {@code OutboxConnector} has neither this option nor the prefix and login that Debezium requires in its place. */
+    public static boolean isForgottenIn(Map<String, String> connector) {
+        return in(connector).isEmpty()
+                && Stream.of("topic.prefix", "database.user").noneMatch(connector::containsKey);
     }
 
     /** Why the name cannot be part of role, slot and topic names. */
