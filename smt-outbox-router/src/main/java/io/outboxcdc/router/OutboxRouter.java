@@ -15,6 +15,7 @@ import io.outboxcdc.router.internal.smt.config.RouterOption;
 import io.outboxcdc.router.internal.smt.config.Settings;
 import io.outboxcdc.router.internal.smt.decode.Change;
 import io.outboxcdc.router.internal.smt.decode.DropRule;
+import io.outboxcdc.router.internal.smt.model.Masking;
 import io.outboxcdc.router.internal.smt.route.DeadLetterRecord;
 import io.outboxcdc.router.internal.smt.route.Router;
 import io.outboxcdc.router.internal.smt.route.RowProtection;
@@ -187,9 +188,9 @@ public final class OutboxRouter<R extends ConnectRecord<R>> extends EventRouter<
                     + ". To hold only its aggregate, the task needs "
                     + bound.task.lackedForHolds().orElseThrow()));
         }
-        boolean masked = !bound.settings.unmaskedLetters() && bound.task.mayMask(record);
+        Masking masking = bound.settings.unmaskedLetters() ? Masking.NONE : bound.task.masking(record);
         Map<String, ?> offset = record instanceof SourceRecord source ? source.sourceOffset() : null;
-        DeadLetterRecord letter = bound.router.deadLetter(verdict, masked, offset == null ? Map.of() : offset);
+        DeadLetterRecord letter = bound.router.deadLetter(verdict, masking, offset == null ? Map.of() : offset);
         WholeCopyRule rule = new WholeCopyRule(bound.settings);
         Supplier<RowProtection> keepRow = () -> bound.task.keepOnlyCopy(record, verdict);
         rule.enforce(verdict, letter, keepRow);

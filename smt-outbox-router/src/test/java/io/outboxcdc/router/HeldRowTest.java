@@ -4,6 +4,7 @@ import io.outboxcdc.router.internal.smt.config.Settings;
 import io.outboxcdc.router.internal.smt.decode.ChangeReader;
 import io.outboxcdc.router.internal.smt.decode.SourceCatalog;
 import io.outboxcdc.router.internal.smt.model.DeadLetterReason;
+import io.outboxcdc.router.internal.smt.model.Masking;
 import io.outboxcdc.router.internal.smt.route.Router;
 import io.outboxcdc.router.internal.smt.route.Verdict;
 import io.outboxcdc.router.internal.smt.topic.TopicCatalog;
@@ -47,7 +48,7 @@ class HeldRowTest {
             assertThat(letter.reason()).isEqualTo(DeadLetterReason.COLUMN_UNDECODABLE);
             assertThat(letter.column()).contains(column);
             assertThat(router(SettingsReader.read(Map.of()))
-                            .deadLetter(letter, false, Map.of())
+                            .deadLetter(letter, Masking.NONE, Map.of())
                             .value())
                     .contains(OutboxRow.ID, "payload");
         });

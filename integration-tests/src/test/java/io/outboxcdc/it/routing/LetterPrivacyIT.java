@@ -6,6 +6,7 @@ import io.outboxcdc.it.fixture.OutboxRow;
 import io.outboxcdc.it.fixture.Outboxctl;
 import io.outboxcdc.it.fixture.TestStacks;
 import io.outboxcdc.it.fixture.Topics;
+import io.outboxcdc.pipeline.kafka.RecordText;
 import org.apache.kafka.clients.consumer.ConsumerRecord;
 import org.apache.kafka.clients.producer.KafkaProducer;
 import org.apache.kafka.clients.producer.ProducerRecord;
@@ -56,6 +57,48 @@ class LetterPrivacyIT extends OnSharedPipeline {
                     .doesNotContain(CARD);
             assertThat(outbox.text("SELECT count(*) FROM outbox_kept_row WHERE event_id = '" + id + "'"))
                     .isEqualTo("1");
+        } finally {
+            pipeline.stack().connect().put("outbox", shipped);
+        }
+    }
+
+    @Test
+    void aMaskedKeyAndADroppedHeaderReachNoDeadLetterAndTheRowIsRedriven() throws Exception {
+        Map<String, String> settings = ConnectorVariant.shipped("outbox-connector.json");
+        String shipped = ConnectorVariant.json(settings);
+        String kafka = "org.apache.kafka.connect.transforms.";
+        settings.putAll(Map.of(
+                "transforms", "outbox,wrap,mask,unwrap,drop",
+                "transforms.wrap.type", kafka + "HoistField$Key",
+                "transforms.wrap.field", "card",
+                "transforms.mask.type", kafka + "MaskField$Key",
+                "transforms.mask.fields", "card",
+                "transforms.mask.replacement", "****",
+                "transforms.unwrap.type", kafka + "ExtractField$Key",
+                "transforms.unwrap.field", "card",
+                "transforms.drop.type", kafka + "DropHeaders",
+                "transforms.drop.headers", "session,baggage"));
+        try {
+            pipeline.stack().connect().put("outbox", ConnectorVariant.json(settings));
+            await().atMost(SOON).until(() -> {
+                byte[] key = topics.await("outbox.event.keyed", insert("keyed", "k", "{}"), SOON)
+                        .key();
+                return new String(key, UTF_8).equals("****");
+            });
+
+            UUID id = outbox.insertUnchecked(OutboxRow.of("No Topic")
+                    .key(CARD)
+                    .headers("{\"session\": \"%s\", \"baggage\": \"card=%1$s\"}".formatted(CARD)));
+            UUID later = outbox.insertUnchecked(OutboxRow.of("No Topic").key(CARD));
+
+            ConsumerRecord<byte[], byte[]> letter = topics.await(LETTERS, id, SOON);
+            assertThat(value(letter) + Topics.headers(letter) + RecordText.key(letter))
+                    .doesNotContain(CARD);
+            Map<String, String> environment = TestStacks.environment(pipeline.stack());
+            Outboxctl.run(environment, "dead-letters", "redrive", id.toString(), "--set=aggregate_type=cards", "--yes")
+                    .expect(0);
+            topics.await("outbox.event.cards", id, SOON);
+            assertThat(topics.idsOf("outbox.event.cards")).doesNotContain(later);
         } finally {
             pipeline.stack().connect().put("outbox", shipped);
         }

@@ -23,6 +23,7 @@ import java.util.Set;
 /** The row in a dead letter's value, with Debezium's representation of each column. */
 public record LetterRow(MappedTable table, ObjectNode values) {
 
+    private static final String OMITTED = "_omitted_bytes";
     private static final ObjectMapper JSON =
             new ObjectMapper().enable(DeserializationFeature.USE_BIG_DECIMAL_FOR_FLOATS);
 
@@ -43,6 +44,10 @@ public record LetterRow(MappedTable table, ObjectNode values) {
         return values.path(table.column(role).name()).asText("");
     }
 
+    boolean omits(ColumnRole role) {
+        return values.has(table.column(role).name() + OMITTED);
+    }
+
     /**
      * The row as a JSON object of values in PostgreSQL's input syntax, without generated columns and those in {@code corrected}.
      * Empty if the dead letter omitted a required value, or a value cannot be converted.
@@ -54,7 +59,7 @@ public record LetterRow(MappedTable table, ObjectNode values) {
             if (corrected.contains(column.name()) || column.generated()) {
                 continue;
             }
-            if (values.has(column.name() + "_omitted_bytes")
+            if (values.has(column.name() + OMITTED)
                     || (value.isMissingNode() && column.equals(table.column(ColumnRole.PAYLOAD)))) {
                 return Optional.empty();
             }

@@ -1,5 +1,6 @@
 package io.outboxcdc.operations.redrive;
 
+import io.outboxcdc.delivery.table.MappedTable;
 import io.outboxcdc.pipeline.deadletter.DeadLetter;
 import io.outboxcdc.pipeline.deadletter.DeadLetterReader;
 import io.outboxcdc.pipeline.deadletter.KeptRows;
@@ -29,7 +30,7 @@ public final class StagedLetters {
     private static final String CREATE = """
             CREATE TEMPORARY TABLE letter (target int, topic_id text, record_partition int, record_offset bigint, record_millis bigint,
                 letter_fingerprint uuid, event_id text, reason text, event text, selected boolean,
-                aggregate_type text, aggregate_id text, record_key text, body text, source_lsn text)""";
+                aggregate_type text, aggregate_id text, record_key text, body text, source_lsn text, key_omitted boolean)""";
 
     private static final String COLUMNS =
             "topic_id, record_partition, record_offset, record_millis, letter_fingerprint, event_id, reason";
@@ -38,6 +39,11 @@ public final class StagedLetters {
             UPDATE %s AS journal SET state = ?, resolved_at = now(), resolved_by = session_user FROM letter
             WHERE (journal.topic_id, journal.record_partition, journal.record_offset) = (letter.topic_id, letter.record_partition, letter.record_offset)
                 AND (letter.target, letter.event) IN (%s)""";
+
+    private static final String RESTORE_KEYS = """
+            UPDATE letter SET aggregate_id = found.key, record_key = encode(convert_to(found.key, 'UTF8'), 'hex')
+            FROM (SELECT %s AS id, coalesce(%s, '') AS key FROM %s AS event WHERE %s) AS found
+            WHERE %s AND found.id = event_id""";
 
     /** The selected letters by reason, and the number of all unresolved ones. */
     public record Selected(Map<String, Long> reasons, long unresolved) {
@@ -68,17 +74,32 @@ public final class StagedLetters {
         source.scan(
                 false,
                 batch -> source.insert(
-                        "INSERT INTO letter VALUES (?, ?, ?, ?, ?, ?, ?, ?, ?, ?, ?, ?, ?, nullif(?, ''), ?)",
+                        "INSERT INTO letter VALUES (?, ?, ?, ?, ?, ?, ?, ?, ?, ?, ?, ?, ?, nullif(?, ''), ?, ?)",
                         batch.stream()
                                 .map(entry -> values(entry, selection.test(entry.letter()), body))
                                 .toList()));
         source.execute("CREATE INDEX ON letter USING hash (event); ANALYZE letter");
+        restoreKeys();
         // The letters of one event are resolved together.
         source.execute(
                 "UPDATE letter SET selected = true WHERE NOT selected AND (target, event) IN (SELECT target, event FROM letter WHERE selected)");
         Map<String, Long> reasons =
                 Sql.counts(source.connection(), "SELECT reason, count(*) FROM letter WHERE selected GROUP BY 1");
         return new Selected(reasons, Sql.number(source.connection(), "SELECT count(*) FROM letter"));
+    }
+
+    /** The order of a redrive depends on the keys, so those that letters omit are taken from the rows. */
+    private void restoreKeys() throws SQLException {
+        for (String target : Sql.texts(source.connection(), "SELECT DISTINCT target FROM letter WHERE key_omitted")) {
+            MappedTable table = source.tables().get(Integer.parseInt(target));
+            String omitting = "key_omitted AND event_id <> '' AND target = " + target;
+            source.execute(RESTORE_KEYS.formatted(
+                    table.idText(),
+                    table.text(ColumnRole.KEY),
+                    table.id().sql(),
+                    table.idAmong("SELECT event_id FROM letter WHERE " + omitting),
+                    omitting));
+        }
     }
 
     public Selected planDiscard(Predicate<DeadLetter> selection) throws SQLException, InterruptedException {
@@ -166,6 +187,7 @@ public final class StagedLetters {
                 row.text(ColumnRole.KEY),
                 SentRecords.key(record),
                 selected ? body.apply(letter, row) : "",
-                RecordText.header(record.headers(), "outbox.source.lsn").orElse(""));
+                RecordText.header(record.headers(), "outbox.source.lsn").orElse(""),
+                row.omits(ColumnRole.KEY));
     }
 }

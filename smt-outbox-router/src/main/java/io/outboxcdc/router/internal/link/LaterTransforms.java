@@ -1,8 +1,11 @@
 package io.outboxcdc.router.internal.link;
 
+import io.outboxcdc.router.internal.smt.model.Masking;
+
 import java.util.Map;
 import java.util.Objects;
 import java.util.regex.Pattern;
+import java.util.stream.Collectors;
 import java.util.stream.Stream;
 
 /** What the transforms after a connector's first router may do to an event. An unknown transform may do anything. */
@@ -12,6 +15,8 @@ public record LaterTransforms(Map<String, String> connector) {
     private static final String DEBEZIUM = "(io\\.debezium\\.transforms\\.([a-z]+\\.)?)?";
     private static final Pattern ROUTER = Pattern.compile("(io\\.outboxcdc\\.router\\.)?OutboxRouter");
     private static final Pattern MASKS = Pattern.compile(KAFKA + "(Mask|Replace|Extract)Field\\$Value");
+    private static final Pattern MASKS_KEY = Pattern.compile(KAFKA + "(Mask|Replace|Extract)Field\\$Key");
+    private static final Pattern DROPS_HEADERS = Pattern.compile(KAFKA + "DropHeaders");
     private static final Pattern RENAMES =
             Pattern.compile(KAFKA + "(Regex|Timestamp)Router|" + DEBEZIUM + "(ByLogicalTable|ToLogicalTopic)Router");
     private static final Pattern HARMLESS = Pattern.compile(
@@ -21,9 +26,16 @@ public record LaterTransforms(Map<String, String> connector) {
                     + DEBEZIUM
                     + "(ActivateTracingSpan|ExtractNewRecordState|Filter|HeaderToValue|OpenLineage|PartitionRouting|TimezoneConverter)");
 
-    /** Whether one may remove or mask a part of the value. */
-    public boolean mayMask() {
-        return others().anyMatch(type -> !RENAMES.matcher(type).matches());
+    /** What they may remove or mask. */
+    public Masking masking() {
+        boolean unknown = others().anyMatch(type ->
+                !RENAMES.matcher(type).matches() && !MASKS.matcher(type).matches());
+        return new Masking(
+                unknown || ofType(MASKS).findAny().isPresent(),
+                unknown || ofType(MASKS_KEY).findAny().isPresent(),
+                ofType(DROPS_HEADERS)
+                        .flatMap(alias -> list("transforms." + alias + ".headers"))
+                        .collect(Collectors.toUnmodifiableSet()));
     }
 
     /** Whether one may change the topic. */
@@ -32,12 +44,28 @@ public record LaterTransforms(Map<String, String> connector) {
     }
 
     private Stream<String> others() {
-        return Stream.of(text("transforms").split(",", -1))
-                .map(alias -> text("transforms." + alias.strip() + ".type"))
-                .dropWhile(ROUTER.asMatchPredicate().negate())
+        return aliases()
+                .map(this::type)
                 .filter(ROUTER.asMatchPredicate()
                         .or(HARMLESS.asMatchPredicate())
                         .negate());
+    }
+
+    private Stream<String> ofType(Pattern types) {
+        return aliases().filter(alias -> types.matcher(type(alias)).matches());
+    }
+
+    private Stream<String> aliases() {
+        return list("transforms")
+                .dropWhile(alias -> !ROUTER.matcher(type(alias)).matches());
+    }
+
+    private String type(String alias) {
+        return text("transforms." + alias + ".type");
+    }
+
+    private Stream<String> list(String key) {
+        return Stream.of(text(key).split(",", -1)).map(String::strip).filter(entry -> !entry.isEmpty());
     }
 
     private String text(String key) {

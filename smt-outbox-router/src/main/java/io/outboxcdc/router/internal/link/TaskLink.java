@@ -1,6 +1,7 @@
 package io.outboxcdc.router.internal.link;
 
 import io.outboxcdc.router.internal.smt.decode.SourceCatalog;
+import io.outboxcdc.router.internal.smt.model.Masking;
 import io.outboxcdc.router.internal.smt.route.Router;
 import io.outboxcdc.router.internal.smt.route.RowProtection;
 import io.outboxcdc.router.internal.smt.route.Verdict;
@@ -66,9 +67,9 @@ public interface TaskLink extends SourceCatalog {
         return letter;
     }
 
-    /** Whether a later transform may mask a part of an event. It cannot do that to a dead letter, whose value is one text. */
-    default boolean mayMask(ConnectRecord<?> change) {
-        return false;
+    /** What a later transform may mask of an event. It cannot do that to a dead letter, whose value is one text. */
+    default Masking masking(ConnectRecord<?> change) {
+        return Masking.NONE;
     }
 
     /** False if this topic may delete dead letters, by retention or compaction. */

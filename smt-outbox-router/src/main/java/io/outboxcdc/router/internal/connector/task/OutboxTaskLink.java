@@ -19,6 +19,7 @@ import io.outboxcdc.router.internal.link.TaskLink;
 import io.outboxcdc.router.internal.link.TaskThread;
 import io.outboxcdc.router.internal.smt.decode.CurrentColumns;
 import io.outboxcdc.router.internal.smt.decode.TableName;
+import io.outboxcdc.router.internal.smt.model.Masking;
 import io.outboxcdc.router.internal.smt.route.Router;
 import io.outboxcdc.router.internal.smt.route.RowProtection;
 import io.outboxcdc.router.internal.smt.route.Verdict;
@@ -45,7 +46,7 @@ public final class OutboxTaskLink implements TaskLink, RejectionHistory {
     private Map<String, String> routerDefaults = Map.of();
     private boolean deferred;
     private boolean maySkip = true;
-    private boolean mayMask;
+    private Masking masking = Masking.NONE;
     private Optional<ColumnCatalog> catalog = Optional.empty();
     private Optional<RedriveJournal> journal = Optional.empty();
     private Optional<KeptRowWriter> keptRows = Optional.empty();
@@ -60,7 +61,7 @@ public final class OutboxTaskLink implements TaskLink, RejectionHistory {
 
     /** To be called before the first record, also by a task that only takes a snapshot. */
     public void precede(LaterTransforms later) {
-        mayMask = later.mayMask();
+        masking = later.masking();
     }
 
     /** The guard also lets a dead letter wait out a database outage of any length. To be called before {@link #start}. */
@@ -186,8 +187,8 @@ public final class OutboxTaskLink implements TaskLink, RejectionHistory {
     }
 
     @Override
-    public boolean mayMask(ConnectRecord<?> record) {
-        return mayMask;
+    public Masking masking(ConnectRecord<?> record) {
+        return masking;
     }
 
     @Override

@@ -21,6 +21,7 @@ import io.outboxcdc.router.internal.link.LaterTransforms;
 import io.outboxcdc.router.internal.link.TaskLink;
 import io.outboxcdc.router.internal.smt.decode.CurrentColumns;
 import io.outboxcdc.router.internal.smt.decode.TableName;
+import io.outboxcdc.router.internal.smt.model.Masking;
 import io.outboxcdc.router.internal.smt.route.RowProtection;
 import io.outboxcdc.router.internal.smt.route.Verdict;
 import io.outboxcdc.router.internal.smt.topic.TopicCatalog;
@@ -157,10 +158,10 @@ public final class StockTaskLink implements SignalActionProvider, TaskLink {
     }
 
     @Override
-    public boolean mayMask(ConnectRecord<?> record) {
+    public Masking masking(ConnectRecord<?> record) {
         return task(record)
-                .filter(config -> new LaterTransforms(settings(config).asMap()).mayMask())
-                .isPresent();
+                .map(config -> new LaterTransforms(settings(config).asMap()).masking())
+                .orElse(Masking.NONE);
     }
 
     @Override

@@ -3,12 +3,12 @@ package io.outboxcdc.router.internal.smt.route;
 import io.outboxcdc.router.internal.smt.config.Settings;
 import io.outboxcdc.router.internal.smt.decode.Column;
 import io.outboxcdc.router.internal.smt.decode.OutboxEvent;
-import io.outboxcdc.router.internal.smt.decode.OutboxTable;
 import io.outboxcdc.router.internal.smt.decode.SourcePosition;
 import io.outboxcdc.router.internal.smt.header.EventHeader;
 import io.outboxcdc.router.internal.smt.header.RowHeaders;
 import io.outboxcdc.router.internal.smt.json.JsonText;
 import io.outboxcdc.router.internal.smt.model.HeaderNames;
+import io.outboxcdc.router.internal.smt.model.Masking;
 import io.outboxcdc.router.internal.smt.model.RecordSize;
 import io.outboxcdc.router.internal.smt.topic.TopicCatalog;
 import io.outboxcdc.sql.internal.task.LetterOrigin;
@@ -29,7 +29,6 @@ import java.util.Set;
 import java.util.UUID;
 import java.util.function.ToLongFunction;
 import java.util.stream.Collectors;
-import java.util.stream.Stream;
 
 /**
  * The dead letter for an invalid row. Its broker accepts it: its topic and time are legal, and
@@ -37,7 +36,7 @@ import java.util.stream.Stream;
  * decides whether it may be sent then.
  *
  * @param keySchema the key column's, null without a key
- * @param key       the event's key; null when it has none, or one so large that it would not leave room for the rest
+ * @param key       the event's key; null when it has none, may be masked, or is so large that it would not leave room for the rest
  * @param value     the row as one JSON text
  * @param headers   all headers of the record
  * @param complete  whether the value holds the whole event
@@ -66,7 +65,7 @@ public record DeadLetterRecord(
 
     static DeadLetterRecord of(
             Verdict.DeadLetter letter,
-            boolean masked,
+            Masking masking,
             Optional<String> origin,
             Settings settings,
             TopicCatalog catalog,
@@ -76,7 +75,7 @@ public record DeadLetterRecord(
         OutboxEvent event = letter.event();
         Object key = event.key();
         Schema keySchema = event.table().key().schema();
-        if (key == null || EventRules.isBlank(key) || RecordSize.of(key) > share(maxBytes)) {
+        if (key == null || masking.key() || EventRules.isBlank(key) || RecordSize.of(key) > share(maxBytes)) {
             // A compacted topic rejects a record without a key, and would keep only one of those that share a key.
             key = limits.ofTopic().compacted() ? UUID.randomUUID().toString() : null;
             keySchema = key == null ? null : Schema.STRING_SCHEMA;
@@ -84,10 +83,12 @@ public record DeadLetterRecord(
         BrokerMessages broker = new BrokerMessages(settings.broker());
         Headers headers = broker.letterHeaders(headers(letter, origin, maxBytes));
         long taken = RecordSize.of(headers) + RecordSize.of(key);
+        Set<Column> masked = MaskedColumns.of(event, masking);
         Set<Column> omitted = omittedColumns(event, masked, maxBytes - taken);
         String value = render(event, omitted);
         // The trace takes only the room that the row leaves. It comes in the order traceparent, tracestate, baggage.
         Headers trace = RowHeaders.trace(event.headers(), event.spanContext(), settings.spanFormat());
+        masking.headers().forEach(trace::remove);
         for (Header header : broker.letterHeaders(trace)) {
             headers.add(header);
             if (RecordSize.of(headers) + RecordSize.of(key) + RecordSize.of(value) > maxBytes) {
@@ -103,7 +104,7 @@ public record DeadLetterRecord(
                 headers,
                 RecordTime.safe(event, now, limits.ofTopic()),
                 omitted.isEmpty() && !event.table().lacksValue(event.row()),
-                masked);
+                !masked.isEmpty());
     }
 
     public <R extends ConnectRecord<R>> R replace(R change) {
@@ -151,15 +152,13 @@ public record DeadLetterRecord(
         return headers;
     }
 
-    private static Set<Column> omittedColumns(OutboxEvent event, boolean masked, long maxBytes) {
+    private static Set<Column> omittedColumns(OutboxEvent event, Set<Column> masked, long maxBytes) {
         ToLongFunction<Column> size = column -> RecordSize.of(column.of(event.row()));
         // A value that exceeds the limit by itself may be huge, so it is never serialized.
         Set<Column> omitted = event.table().all().stream()
                 .filter(column -> size.applyAsLong(column) > Math.max(maxBytes, ALWAYS_KEPT_BYTES))
                 .collect(Collectors.toCollection(HashSet::new));
-        if (masked) {
-            omitted.addAll(content(event));
-        }
+        omitted.addAll(masked);
         Comparator<Column> payloadFirst = Comparator.comparing(
                 column -> !column.name().equals(event.table().payload().name()));
         List<Column> candidates = event.table().all().stream()
@@ -174,21 +173,6 @@ public record DeadLetterRecord(
             omitted.add(column);
         }
         return omitted;
-    }
-
-    /** The columns with a value, except those that identify the event. */
-    private static List<Column> content(OutboxEvent event) {
-        OutboxTable table = event.table();
-        List<String> identifying = Stream.of(
-                        table.id(),
-                        table.key(),
-                        table.aggregateType(),
-                        table.eventType().orElse(table.id()))
-                .map(Column::name)
-                .toList();
-        return table.all().stream()
-                .filter(column -> !identifying.contains(column.name()) && column.of(event.row()) != null)
-                .toList();
     }
 
     private static String render(OutboxEvent event, Set<Column> omitted) {

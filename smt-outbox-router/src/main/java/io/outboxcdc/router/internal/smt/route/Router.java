@@ -5,6 +5,7 @@ import io.outboxcdc.router.internal.smt.decode.Change;
 import io.outboxcdc.router.internal.smt.decode.ChangeReader;
 import io.outboxcdc.router.internal.smt.decode.OutboxEvent;
 import io.outboxcdc.router.internal.smt.decode.SourceCatalog;
+import io.outboxcdc.router.internal.smt.model.Masking;
 import io.outboxcdc.router.internal.smt.topic.TopicCatalog;
 import io.outboxcdc.sql.internal.task.LetterOrigin;
 import org.apache.kafka.connect.connector.ConnectRecord;
@@ -61,11 +62,11 @@ public final class Router {
     /**
      * Builds the dead letter for a verdict.
      *
-     * @param masked whether to omit the columns that a later transform might have masked
+     * @param masking what a later transform might have masked, which the letter omits
      * @param offset the change's source offset, which may name its server
      */
-    public DeadLetterRecord deadLetter(Verdict.DeadLetter verdict, boolean masked, Map<String, ?> offset) {
+    public DeadLetterRecord deadLetter(Verdict.DeadLetter verdict, Masking masking, Map<String, ?> offset) {
         Optional<String> origin = verdict.event().database().flatMap(name -> LetterOrigin.of(name, offset));
-        return DeadLetterRecord.of(verdict, masked, origin, settings, topics, clock.millis());
+        return DeadLetterRecord.of(verdict, masking, origin, settings, topics, clock.millis());
     }
 }
