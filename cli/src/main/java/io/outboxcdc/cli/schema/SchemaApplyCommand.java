@@ -45,8 +45,11 @@ final class SchemaApplyCommand extends DatabaseCommand {
     @Option(
             names = "--set-passwords",
             description =
-                    "Set each login's password whose variable is exported, such as OUTBOX_DB_PASSWORD, and create the login if necessary.")
+                    "Set each login's first password whose variable is exported, such as OUTBOX_DB_PASSWORD, and create the login if necessary.")
     private boolean setPasswords;
+
+    @Option(names = "--replace-passwords", description = "Like --set-passwords, but also change existing passwords.")
+    private boolean replacePasswords;
 
     @Option(names = "--writer", paramLabel = "ROLE", description = "Let this role write events; repeatable.")
     private List<String> writers = new ArrayList<>();
@@ -76,6 +79,9 @@ final class SchemaApplyCommand extends DatabaseCommand {
             upgrade.requireCompatibleTable(plan);
             Logins logins = logins(plan);
             new SharedRoles(connection, plan.passed()).requireOwn(plan, logins.changesRoles(connection));
+            if (!replacePasswords) {
+                logins.requireNoReplacement(connection, address);
+            }
             List<String> loginSteps = logins.plan(connection);
             output.put("scripts", plan.scripts());
             if (only == null && !plan.includesOutbox()) {
@@ -98,12 +104,13 @@ final class SchemaApplyCommand extends DatabaseCommand {
     }
 
     private Logins logins(SchemaPlan plan) {
-        if (!plan.includesOutbox() && (setPasswords || !writers.isEmpty())) {
+        boolean hasPasswords = setPasswords || replacePasswords;
+        if (!plan.includesOutbox() && (hasPasswords || !writers.isEmpty())) {
             throw new UsageError(
                     "--set-passwords and --writer need an outbox. To add one to this database, pass --only outbox.");
         }
         Logins logins = new Logins(plan.names(), writers);
-        if (setPasswords) {
+        if (hasPasswords) {
             List<String> unset = logins.readPasswords(Invocation.environment(command));
             if (!unset.isEmpty()) {
                 output.say("Leaving the logins of these unset variables unchanged: " + String.join(", ", unset) + ".");

@@ -84,6 +84,22 @@ public final class Logins {
         return steps;
     }
 
+    /** Fails if a login has another password, since whatever uses it could no longer reconnect. */
+    public void requireNoReplacement(Connection connection, DatabaseAddress address) throws SQLException {
+        List<String> replaced = new ArrayList<>();
+        for (Map.Entry<String, String> login : passwords.entrySet()) {
+            if (new CurrentPassword(address, login.getKey()).differsFrom(connection, login.getValue())) {
+                replaced.add(login.getKey());
+            }
+        }
+        if (!replaced.isEmpty()) {
+            throw new OperationException("Pipeline " + names.name() + " already has other passwords for "
+                    + String.join(", ", replaced) + ", and new ones would lock out its programs. Nothing was changed."
+                    + " For a second service, use its own database and --name. To keep the passwords, omit"
+                    + " --set-passwords. To rotate them, pass --replace-passwords.");
+        }
+    }
+
     /** Whether {@link #apply} would set a password or add a writer. */
     public boolean changesRoles(Connection connection) throws SQLException {
         return !passwords.isEmpty() || !newWriters(connection).isEmpty();
@@ -97,11 +113,9 @@ public final class Logins {
             if (!SqlErrors.lacksPrivilege(e)) {
                 throw e;
             }
-            // A login proves nothing if the server trusts this host.
             passwords
                     .entrySet()
-                    .removeIf(login -> logsIn(address, login.getKey(), login.getValue())
-                            && !logsIn(address, login.getKey(), login.getValue() + "-other"));
+                    .removeIf(login -> new CurrentPassword(address, login.getKey()).isProvenToBe(login.getValue()));
             List<String> steps = forAdministrator(connection);
             if (steps.isEmpty()) {
                 return;
@@ -190,19 +204,6 @@ public final class Logins {
                         + " AND pg_has_role(member, roleid, 'USAGE')",
                 names.role("writer")));
         return missing;
-    }
-
-    /** Whether the role already logs in with this password, so that no administrator has to set it. */
-    private static boolean logsIn(DatabaseAddress address, String role, String password) {
-        try (Connection login = new DatabaseAddress(address.url()
-                        .withoutCredentials()
-                        .withDefault("user", role)
-                        .withDefault("password", password))
-                .connect()) {
-            return login.isValid(0);
-        } catch (SQLException e) {
-            return false;
-        }
     }
 
     private String grantWriter(String writer) {

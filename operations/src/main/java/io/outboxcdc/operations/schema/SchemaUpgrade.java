@@ -2,6 +2,7 @@ package io.outboxcdc.operations.schema;
 
 import io.outboxcdc.pipeline.operation.OperationException;
 import io.outboxcdc.pipeline.postgres.AdvisoryLock;
+import io.outboxcdc.pipeline.postgres.Sql;
 import io.outboxcdc.sql.SqlScriptException;
 import io.outboxcdc.sql.SqlScripts;
 import io.outboxcdc.sql.internal.Poolers;
@@ -12,12 +13,17 @@ import org.postgresql.util.ServerErrorMessage;
 import java.sql.Connection;
 import java.sql.SQLException;
 import java.sql.SQLTimeoutException;
+import java.sql.Statement;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
+import java.util.Objects;
+import java.util.Set;
 import java.util.function.Consumer;
 import java.util.regex.Pattern;
+import java.util.stream.Collectors;
+import java.util.stream.Stream;
 
 /**
  * Applies a plan while applications write. Each script is one transaction, so an interrupted run can simply be repeated.
@@ -31,6 +37,9 @@ public record SchemaUpgrade(Connection connection, Duration patience, Consumer<S
     private static final AdvisoryLock LOCK = new AdvisoryLock("outbox installation");
 
     private static final String INSUFFICIENT_PRIVILEGE = "42501";
+
+    /** The states with which the scripts refuse a setting, a server or a name that is taken. */
+    private static final Set<String> REFUSALS = Set.of("22023", "55000", "42P07");
 
     private static final Pattern SET_ADVICE =
             Pattern.compile("SET outbox\\.(slot_name|publication_name|replication|existing_rows|writers_lock) = ");
@@ -73,6 +82,9 @@ public record SchemaUpgrade(Connection connection, Duration patience, Consumer<S
         for (Map.Entry<String, String> setting : plan.passed().entrySet()) {
             scripts = scripts.with(setting.getKey(), setting.getValue());
         }
+        if (plan.includesOutbox() && !plan.outbox().exists()) {
+            rehearse(scripts.only(plan.scripts().toArray(String[]::new)), plan.passed());
+        }
 
         for (String script : plan.scripts()) {
             progress.accept("Applying " + script
@@ -83,6 +95,37 @@ public record SchemaUpgrade(Connection connection, Duration patience, Consumer<S
                     .filter(notice -> !notice.endsWith(", skipping"))
                     .flatMap(String::lines)
                     .forEach(line -> progress.accept("  " + withFlags(line)));
+        }
+    }
+
+    /**
+     * Runs a first installation in a transaction that is rolled back, so that a refusal leaves no roles, which would keep another
+     * database from using the name. It ends at the slot, which no such transaction can create. Other failures are left to the real
+     * run, which retries them or lists the statements for an administrator.
+     */
+    private void rehearse(SqlScripts scripts, Map<String, String> settings) throws SQLException {
+        connection.setAutoCommit(false);
+        try (Statement statement = connection.createStatement()) {
+            statement.setEscapeProcessing(false);
+            statement.execute("SET LOCAL lock_timeout = '1s'");
+            for (Map.Entry<String, String> setting : settings.entrySet()) {
+                Sql.text(connection, "SELECT set_config(?, ?, true)", setting.getKey(), setting.getValue());
+            }
+            for (String script : scripts.texts().values()) {
+                statement.execute(script);
+            }
+        } catch (PSQLException e) {
+            ServerErrorMessage error = e.getServerErrorMessage();
+            if (error != null && REFUSALS.contains(String.valueOf(e.getSQLState()))) {
+                throw new OperationException(
+                        withFlags(Stream.of(
+                                        error.getMessage(), error.getDetail(), error.getHint(), "Nothing was changed.")
+                                .filter(Objects::nonNull)
+                                .collect(Collectors.joining("\n"))),
+                        e);
+            }
+        } finally {
+            Sql.endTransaction(connection);
         }
     }
 

@@ -13,9 +13,12 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.RegisterExtension;
 import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
 
 import java.nio.file.Path;
 import java.sql.SQLException;
+import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 
@@ -71,6 +74,39 @@ class SharedRolesIT {
         assertThat(shop.query(ROLES)).isEqualTo(roles);
         assertIsolated(WRITE);
         apply(shop, "--writer shop_app --set-passwords").expect(0);
+    }
+
+    @ParameterizedTest
+    @ValueSource(strings = {"scram-sha-256", "md5"})
+    void aPasswordIsReplacedOnlyOnRequest(String encryption) throws Exception {
+        shop.run("ALTER DATABASE " + shop.name() + " SET password_encryption = '" + encryption + "'");
+        apply(shop, "--set-passwords").expect(0);
+        List<String> roles = shop.query(ROLES);
+        Map<String, String> other = Map.of("JDBC_URL", shop.url("postgres"), "OUTBOX_DB_PASSWORD", "other");
+
+        assertThat(Outboxctl.run(other, "schema", "apply", "--set-passwords", "--writer=billing_app")
+                        .expect(1)
+                        .errors())
+                .contains("outbox_cdc", "--replace-passwords");
+        assertThat(shop.query(ROLES)).isEqualTo(roles);
+
+        Map<String, String> more = new HashMap<>(other);
+        more.putAll(Map.of("OUTBOX_DB_PASSWORD", shop.name(), "OUTBOX_MONITOR_PASSWORD", "its-first"));
+        Outboxctl.run(more, "schema", "apply", "--set-passwords").expect(0);
+        Outboxctl.run(other, "schema", "apply", "--replace-passwords").expect(0);
+        Outboxctl.run(other, "schema", "apply", "--set-passwords").expect(0);
+        apply(shop, "--set-passwords").expect(1);
+    }
+
+    @ParameterizedTest
+    @ValueSource(strings = {"--set payload_type=xml", "--set slot_name=taken"})
+    void aRefusedInstallationLeavesNothingThatBlocksAnotherDatabase(String mistake) throws Exception {
+        shop.run("SELECT pg_create_physical_replication_slot('taken')");
+
+        apply(billing, mistake).expect(1);
+
+        assertThat(shop.query(ROLES)).isEmpty();
+        apply(shop, "").expect(0);
     }
 
     @Test
