@@ -21,6 +21,7 @@ import io.outboxcdc.relay.shard.Shards;
 import io.outboxcdc.service.ConfigurationException;
 import io.outboxcdc.service.Daemons;
 import io.outboxcdc.service.ReadOnlyServer;
+import io.outboxcdc.sql.internal.task.OutboxName;
 import org.apache.kafka.clients.admin.Admin;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -147,10 +148,14 @@ public final class PollingRelay implements AutoCloseable {
             if (problem.isPresent()) {
                 throw new ConfigurationException("The database " + configuration.database(), List.of(problem.get()));
             }
+            String installation = ShardTable.installation(sql);
+            if (!installation.isEmpty()) {
+                requireChosenTopics(configuration, ShardTable.pipelineName(sql));
+            }
             return new RelayContext(
                     configuration,
                     layout,
-                    ShardTable.installation(sql),
+                    installation,
                     admin,
                     new Topics(admin, configuration.topics()),
                     cluster,
@@ -158,6 +163,24 @@ public final class PollingRelay implements AutoCloseable {
                     transactions,
                     new Counts());
         }
+    }
+
+    /**
+     * The default topics are those of the pipeline {@code outbox}. Others cannot be implied, because the commands cannot read a
+     * relay's settings, and would look for its events in the wrong topics.
+     */
+    private static void requireChosenTopics(Configuration configuration, Optional<String> pipeline)
+            throws ConfigurationException {
+        if (pipeline.isEmpty() || configuration.router().containsKey("route.topic.replacement")) {
+            return;
+        }
+        OutboxName name = new OutboxName(pipeline.get());
+        throw new ConfigurationException(
+                "The database " + configuration.database(),
+                List.of(
+                        ("pipeline %s would share its topics with other pipelines. Set router.route.topic.replacement=%s$1"
+                                        + " and router.dead.letter.topic=%s, and give outboxctl these topics in --topics and --dead-letter-topic")
+                                .formatted(name.name(), name.eventTopicPrefix(), name.deadLetterTopic())));
     }
 
     /** The router validates the columns at its first row, so routing a dummy row reveals errors at startup. */

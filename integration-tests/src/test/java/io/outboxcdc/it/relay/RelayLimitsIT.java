@@ -51,6 +51,8 @@ class RelayLimitsIT extends OnRelayStack {
                                 TABLE.toString(),
                                 "jdbc.user",
                                 "billing_outbox_relay",
+                                "router.route.topic.replacement",
+                                "outbox.event.$1",
                                 "router.on.invalid.event",
                                 "dead-letter"))
                 .awaitReady();

@@ -8,6 +8,7 @@ import java.sql.SQLException;
 import java.time.Duration;
 import java.util.HashSet;
 import java.util.List;
+import java.util.Optional;
 import java.util.OptionalLong;
 import java.util.Set;
 
@@ -99,6 +100,14 @@ public final class ShardTable {
                     WHERE shard = 0 AND installation IS NULL""");
         }
         return sql.run(query).stream().findFirst().orElse("");
+    }
+
+    /** The name that {@code schema apply} gave the outbox, which its owner's name begins with. Empty for the default. */
+    public static Optional<String> pipelineName(Statements sql) throws SQLException {
+        return sql.run("""
+                SELECT replace(regexp_replace(rolname, '_outbox_owner$', ''), '_', '-')
+                FROM pg_class JOIN pg_roles ON pg_roles.oid = relowner
+                WHERE pg_class.oid IN (SELECT tableoid FROM {outbox_shard}) AND rolname ~ '_outbox_owner$'""").stream().findFirst();
     }
 
     /** Deregisters this instance. */
