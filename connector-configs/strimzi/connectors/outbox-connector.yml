@@ -12,7 +12,7 @@ spec:
     database.hostname: "${env:OUTBOX_DB_HOST}"
     database.password: "${env:OUTBOX_DB_PASSWORD}"
     database.port: "${env:OUTBOX_DB_PORT}"
-    database.sslmode: prefer
+    database.sslmode: require
     key.converter: io.outboxcdc.router.OutboxConverter
     outbox.name: outbox
     transforms: outbox

@@ -62,7 +62,7 @@ record DebeziumServerFiles(PipelineNames names, Broker broker) {
                 # A crash can truncate an offset file, so the offset is in PostgreSQL.
                 debezium.source.offset.flush.interval.ms=1000
                 %2$s=io.debezium.storage.jdbc.offset.JdbcOffsetBackingStore
-                %2$s.jdbc.connection.url=jdbc:postgresql://${%3$sHOST}:${%3$sPORT}/${%3$sNAME}?socketTimeout=30
+                %2$s.jdbc.connection.url=jdbc:postgresql://${%3$sHOST}:${%3$sPORT}/${%3$sNAME}?socketTimeout=30%7$s
                 %2$s.jdbc.connection.user=%4$s
                 %2$s.jdbc.connection.password=${%3$sPASSWORD}
                 %2$s.jdbc.table.name=%5$s
@@ -77,17 +77,19 @@ record DebeziumServerFiles(PipelineNames names, Broker broker) {
                         Logins.variablePrefix(names) + "DB_",
                         names.role("cdc"),
                         names.outbox().related(SERVER_OFFSET),
-                        source(connector)));
+                        source(connector),
+                        tls(connector)));
         return files;
     }
 
     String nextSteps(Path folder) {
         return """
-                Wrote sql/, schema.properties, postgresql.conf, application.properties, %1$s-* and slot-monitor.properties to %2$s.
+                Wrote sql/, schema.properties, application.properties, %1$s-* and slot-monitor.properties to %2$s.
                 Rows inserted into %3$s will be published to %4$s<aggregate_type>.
 
                 Next steps, in that folder:
-                  1. Compare postgresql.conf with your server's settings.%9$s
+                  1. PostgreSQL needs wal_level=logical and track_commit_timestamp=on. Without TLS, set both sslmode values in
+                     application.properties to disable.%9$s
                   2. Export %5$s_URL, %6$sDB_HOST, %6$sDB_PORT and %6$sDB_NAME, and three new passwords:
                        %6$sDB_PASSWORD, %6$sMONITOR_PASSWORD, %6$sMAINTENANCE_PASSWORD
                   3. Install the schema as the database's owner:
@@ -112,6 +114,12 @@ record DebeziumServerFiles(PipelineNames names, Broker broker) {
                         broker == Broker.NATS
                                 ? "\n     Restart NATS with the settings of nats-server.conf. In a cluster, set num_replicas to 3 in nats-*.json."
                                 : "");
+    }
+
+    /** The offset store logs in as the connector does. */
+    private static String tls(Pipeline connector) {
+        return new TreeMap<>(connector.settings().under("database.ssl").raw())
+                .entrySet().stream().map(setting -> "&ssl" + setting).collect(Collectors.joining());
     }
 
     private String source(Pipeline connector) {

@@ -3,6 +3,7 @@ package io.outboxcdc.cli.init;
 import io.outboxcdc.cli.console.CommandFailure;
 import io.outboxcdc.cli.console.Invocation;
 import io.outboxcdc.cli.console.UsageError;
+import io.outboxcdc.operations.schema.Logins;
 import io.outboxcdc.pipeline.model.Shard;
 import io.outboxcdc.sql.PipelineNames;
 import io.outboxcdc.sql.TableName;
@@ -15,6 +16,7 @@ import picocli.CommandLine.Parameters;
 import picocli.CommandLine.Spec;
 
 import java.io.IOException;
+import java.io.PrintWriter;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -23,16 +25,14 @@ import java.util.Arrays;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
-import java.util.Properties;
 import java.util.concurrent.Callable;
 
 /** Writes the files of a pipeline with its own names. */
 @Command(
         name = "init",
         description = {
-            "Generates the SQL scripts and the server, worker, connector and monitor settings for one service.",
-            "Roles, slot, publication and topics are named after the service, so several services can share a PostgreSQL"
-                    + " server and a Connect cluster. The command only writes files."
+            "Generates one service's SQL scripts, and its connector and monitor settings, for the database of JDBC_URL.",
+            "Use it for Kafka logins, shards, Kubernetes, other brokers, a DBA or a migration tool. It only writes files."
         },
         footer = {"", "Example:", "  outboxctl init deploy/outbox --name billing --schema billing"})
 public final class InitCommand implements Callable<Integer> {
@@ -82,9 +82,7 @@ public final class InitCommand implements Callable<Integer> {
 
     @Option(
             names = "--exactly-once",
-            description =
-                    "Make every source connector of the workers write in transactions. First check the brokers with"
-                            + " doctor --exactly-once.")
+            description = "Require workers with exactly-once. First check the brokers with doctor --exactly-once.")
     private boolean exactlyOnce;
 
     @Option(names = "--at-least-once", description = "The default: the files do not enable exactly-once.")
@@ -106,15 +104,14 @@ public final class InitCommand implements Callable<Integer> {
             names = "--password-file",
             paramLabel = "FILE",
             description = "A file on the workers that holds the connector's database password as password=..."
-                    + " It can then change without a worker restart (default: an environment variable).")
+                    + " (default: database.password, or NAME.password, in /opt/kafka/secrets).")
     private @Nullable String passwordFile;
 
     @Option(
             names = "--worker-config",
             paramLabel = "FILE",
             description =
-                    "Your Connect worker's properties. The generated settings then keep its config providers, tuning and"
-                            + " login, and the ACLs name its group and topics (default: WORKER_CONFIG, if that file exists).")
+                    "With --secure, your Connect worker's properties, whose group and topics the ACLs name (default: WORKER_CONFIG, if that file exists).")
     private @Nullable Path workerConfig;
 
     @Option(
@@ -148,17 +145,30 @@ public final class InitCommand implements Callable<Integer> {
             throw new UsageError("--exactly-once cannot be combined with --at-least-once.");
         }
         rejectKafkaOptions();
+        PipelineNames names = names();
         PipelineFiles pipeline = new PipelineFiles(
-                names(), broker, format, compression, !exactlyOnce, strictOrder, Optional.ofNullable(shards));
-        KubernetesFiles manifests = null;
+                names,
+                database(names),
+                broker,
+                format,
+                compression,
+                !exactlyOnce,
+                strictOrder,
+                Optional.ofNullable(shards));
+        String nextSteps;
         try {
             Map<String, String> files = pipeline.render(Invocation.home());
-            if (broker == Broker.KAFKA) {
-                addWorkerAndLogins(files, pipeline);
+            if (secure != null) {
+                secure.files(names, workerConfig(), passwordFile()).addTo(files, pipeline.unsharded(Invocation.home()));
             }
             if (kubernetes != null) {
-                manifests = kubernetes.files(pipeline, Invocation.home());
+                KubernetesFiles manifests = kubernetes.files(pipeline, Invocation.home());
                 files.putAll(manifests.render(files));
+                nextSteps = manifests.nextSteps(folder) + "\n";
+            } else if (broker == Broker.KAFKA) {
+                nextSteps = new NextSteps(folder, pipeline, passwordFile(), files.keySet()).text();
+            } else {
+                nextSteps = new DebeziumServerFiles(names, broker).nextSteps(folder);
             }
             if (!force) {
                 requireNoConflicts(files);
@@ -174,62 +184,39 @@ public final class InitCommand implements Callable<Integer> {
                             + "). Check that it is a writable folder.",
                     e);
         }
-        if (broker != Broker.KAFKA) {
-            command.commandLine().getOut().print(new DebeziumServerFiles(pipeline.names(), broker).nextSteps(folder));
-        } else if (manifests == null) {
-            NextSteps steps = new NextSteps(
-                    folder,
-                    pipeline,
-                    passwordFile(),
-                    secure != null,
-                    workerConfig().isPresent());
-            command.commandLine().getOut().print(steps.text());
-            command.commandLine().getOut().flush();
-        } else {
-            command.commandLine().getOut().println(manifests.nextSteps(folder));
-        }
+        PrintWriter out = command.commandLine().getOut();
+        out.print(nextSteps);
         if (shards != null) {
-            command.commandLine()
-                    .getOut()
-                    .println(
-                            "To change the shards of a running pipeline, follow docs/how-to/maintain.md#shards instead.");
+            out.println("To change the shards of a running pipeline, follow docs/how-to/maintain.md#shards instead.");
         }
+        out.flush();
         return 0;
     }
 
-    private Optional<PasswordFile> passwordFile() {
-        return Optional.ofNullable(passwordFile).map(PasswordFile::new);
+    private DatabaseSettings database(PipelineNames names) {
+        if (kubernetes != null) {
+            return DatabaseSettings.ofVariables(Logins.variablePrefix(names), Map.of());
+        }
+        Map<String, String> environment = Invocation.environment(command);
+        Map<String, String> tls = secure == null ? DatabaseSettings.tls(environment) : secure.postgresTls();
+        return broker == Broker.KAFKA
+                ? DatabaseSettings.ofAddress(environment, passwordFile(), tls)
+                : DatabaseSettings.ofVariables(Logins.variablePrefix(names), tls);
     }
 
-    private Optional<Path> workerConfig() {
+    /** By default, the file that the README names. */
+    private String passwordFile() {
+        String secrets = secure == null ? SecureOptions.SECRETS : secure.secrets();
+        String file = name.equals(PipelineNames.STANDARD.name()) ? "database" : name;
+        return passwordFile == null ? secrets + "/" + file + ".password" : passwordFile;
+    }
+
+    private Path workerConfig() {
         return Optional.ofNullable(workerConfig)
                 .or(() -> Optional.ofNullable(Invocation.environment(command).get("WORKER_CONFIG"))
                         .map(Path::of)
-                        .filter(Files::isRegularFile));
-    }
-
-    private void addWorkerAndLogins(Map<String, String> files, PipelineFiles pipeline) throws IOException {
-        Path home = Invocation.home();
-        Optional<Properties> worker = workerConfig().map(WorkerFile::read);
-        Optional<SecuredFiles> secured = Optional.ofNullable(secure)
-                .map(options -> options.files(
-                        pipeline.names(), worker.orElseGet(() -> WorkerFile.read(WorkerFile.shipped(home)))));
-        Optional<String> secrets =
-                secured.map(SecuredFiles::secrets).or(() -> passwordFile().map(PasswordFile::folder));
-        files.put(WorkerFile.NAME, new WorkerFile(worker, secrets, !exactlyOnce).text(home));
-        if (secured.isPresent()) {
-            requireInFolder(secured.get().secrets());
-            secured.get().addTo(files, pipeline.unsharded(home));
-        }
-        passwordFile().ifPresent(file -> file.addTo(files, pipeline.variablePrefix()));
-    }
-
-    private void requireInFolder(String secrets) {
-        if (passwordFile()
-                .filter(file -> !Path.of(file.path()).normalize().startsWith(secrets))
-                .isPresent()) {
-            throw new UsageError("--password-file must be in the workers' secrets folder, " + secrets + ".");
-        }
+                        .filter(Files::isRegularFile))
+                .orElseGet(() -> Invocation.home().resolve("connector-configs").resolve(SecuredFiles.WORKER));
     }
 
     private void rejectKafkaOptions() {

@@ -24,6 +24,7 @@ import java.util.stream.Collectors;
 /** The files of one pipeline, derived from the shipped scripts and connector file. They contain no secrets. */
 record PipelineFiles(
         PipelineNames names,
+        DatabaseSettings database,
         Broker broker,
         EventFormat format,
         Compression compression,
@@ -57,8 +58,6 @@ record PipelineFiles(
         files.put(MONITOR, monitor());
         files.put(ServerFiles.DBA, ServerFiles.dba(names, broker));
         files.put(SchemaFile.NAME, new SchemaFile(names, sqlSettings()).text());
-
-        files.put(ServerFiles.POSTGRES, ServerFiles.postgres(shards().size()));
         return files;
     }
 
@@ -94,7 +93,8 @@ record PipelineFiles(
 
     private ObjectNode connector(Path home, Shard shard) throws IOException {
         ObjectNode config = JSON.createObjectNode().put("name", shard.connector(names.name()));
-        ShippedConnector.withVariables(home, variablePrefix()).forEach(config::put);
+        ShippedConnector.read(home).forEach(config::put);
+        database.connector().forEach(config::put);
         config.put(OutboxName.OPTION, names.name())
                 .put(
                         "table.include.list",
@@ -130,7 +130,7 @@ record PipelineFiles(
                 alert.incidents=on
 
                 databases=%1$s
-                database.%1$s.jdbc.url=jdbc:postgresql://${env:%2$sDB_HOST}:${env:%2$sDB_PORT}/${env:%2$sDB_NAME}
+                database.%1$s.jdbc.url=%11$s
                 database.%1$s.user=%3$s
                 database.%1$s.password=${env:%2$sMONITOR_PASSWORD}
                 # The slots that must exist. "*" adds the server's other slots, which share its disk and WAL limit.
@@ -154,7 +154,8 @@ record PipelineFiles(
                         names.inbox(),
                         names.role("maintenance"),
                         names.role("owner"),
-                        broker == Broker.KAFKA ? monitoredKafka() : "");
+                        broker == Broker.KAFKA ? monitoredKafka() : "",
+                        database.url());
     }
 
     private static String monitoredKafka() {

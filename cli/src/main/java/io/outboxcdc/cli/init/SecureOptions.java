@@ -1,15 +1,23 @@
 package io.outboxcdc.cli.init;
 
 import io.outboxcdc.cli.console.UsageError;
+import io.outboxcdc.service.TextFile;
 import io.outboxcdc.sql.PipelineNames;
 import picocli.CommandLine.Option;
 
+import java.io.IOException;
+import java.io.StringReader;
+import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Map;
 import java.util.Properties;
+import java.util.TreeMap;
 
 /** The options of {@code init} for a secured cluster. */
 final class SecureOptions {
+    static final String SECRETS = "/opt/kafka/secrets";
+
     private static final String KAFKA_NAME = "[\\w.-]+";
 
     @Option(
@@ -23,7 +31,7 @@ final class SecureOptions {
             names = "--secrets-dir",
             paramLabel = "DIR",
             description = "The folder with ca.pem and the passwords on each host (default: /opt/kafka/secrets).")
-    private String secrets = "/opt/kafka/secrets";
+    private String secrets = SECRETS;
 
     @Option(
             names = "--consumer",
@@ -32,11 +40,27 @@ final class SecureOptions {
     private List<String> consumers = new ArrayList<>();
 
     /** The values go into a shell script, properties and URLs, so only characters that are plain in all three are accepted. */
-    SecuredFiles files(PipelineNames names, Properties worker) {
+    String secrets() {
         if (!secrets.matches("/[\\w./-]+")) {
             throw new UsageError(
                     "--secrets-dir must be an absolute path of letters, digits, dots, hyphens and underscores.");
         }
+        return secrets.replaceFirst("/+$", "");
+    }
+
+    Map<String, String> postgresTls() {
+        return new TreeMap<>(Map.of("sslmode", "verify-full", "sslrootcert", secrets() + "/ca.pem"));
+    }
+
+    SecuredFiles files(PipelineNames names, Path workerConfig, String passwordFile) {
+        if (!Path.of(passwordFile).normalize().startsWith(secrets())) {
+            throw new UsageError("--password-file must be in the workers' secrets folder, " + secrets() + ".");
+        }
+        if (consumers.stream().anyMatch(group -> passwordFile.equals(secrets() + "/" + group + ".password"))) {
+            throw new UsageError("A --consumer would share " + passwordFile
+                    + " with the connector. Choose another --password-file.");
+        }
+        Properties worker = read(workerConfig);
         if (!consumers.stream()
                 .allMatch(group -> group.matches(KAFKA_NAME)
                         && !group.matches(names.name() + "-(worker|connector|monitor|operator|relay)"))) {
@@ -48,6 +72,17 @@ final class SecureOptions {
                 throw new UsageError("--worker-config: the file needs a literal " + key + ", which the ACLs name.");
             }
         }
-        return new SecuredFiles(names.name(), secrets.replaceFirst("/+$", ""), worker, consumers);
+        return new SecuredFiles(names.name(), secrets(), worker, consumers);
+    }
+
+    private static Properties read(Path file) {
+        Properties worker = new Properties();
+        try {
+            worker.load(new StringReader(TextFile.read(file)));
+        } catch (IOException | IllegalArgumentException e) {
+            throw new UsageError("--worker-config: cannot read " + file + ": " + e.getMessage());
+        }
+        worker.replaceAll((key, value) -> value.toString().strip());
+        return worker;
     }
 }

@@ -15,14 +15,15 @@ import java.util.stream.Collectors;
 import java.util.stream.Stream;
 
 /**
- * Adds TLS, logins and ACLs to a pipeline's files. The connector has its own login, so that it cannot change the workers'
+ * Adds Kafka's TLS settings, logins and ACLs to a pipeline's files. The connector has its own login, so that it cannot change the workers'
  * configuration, and other connectors are not affected.
  *
  * @param secrets the folder with the CA certificate and the passwords
  * @param worker the existing worker's properties
  */
 record SecuredFiles(String name, String secrets, Properties worker, List<String> consumers) {
-    private static final String SCRIPT = "kafka-admin.sh";
+    static final String WORKER = "connect-worker.properties";
+    static final String SCRIPT = "kafka-admin.sh";
 
     private static final String FILE_PROVIDER =
             "config.providers.file.class=org.apache.kafka.common.config.provider.FileConfigProvider\n";
@@ -32,7 +33,6 @@ record SecuredFiles(String name, String secrets, Properties worker, List<String>
         for (Map.Entry<String, String> file : files.entrySet()) {
             if (file.getKey().matches("connector.*\\.json")) {
                 ObjectNode connector = (ObjectNode) json.readTree(file.getValue());
-                connector.put("database.sslmode", "verify-full").put("database.sslrootcert", secrets + "/ca.pem");
                 for (String client : List.of("producer", "consumer", "admin")) {
                     login(name + "-connector")
                             .forEach((key, value) -> connector.put(client + ".override." + key, value));
@@ -40,15 +40,19 @@ record SecuredFiles(String name, String secrets, Properties worker, List<String>
                 file.setValue(connector.toPrettyString() + "\n");
             }
         }
-        files.computeIfPresent(WorkerFile.NAME, (file, text) -> text + workerLogin());
+        if (!workerHasLogin()) {
+            files.put(
+                    WORKER,
+                    "\n# The workers' login. Each other connector needs one too.\n"
+                            + text("", login(name + "-worker")));
+        }
         files.computeIfPresent(
                 PipelineFiles.MONITOR,
-                (file, text) ->
-                        text.replace("DB_NAME}", "DB_NAME}?sslmode=verify-full&sslrootcert=" + secrets + "/ca.pem")
-                                + client("connect.main.kafka.", name + "-monitor")
-                                + (consumers.isEmpty()
-                                        ? ""
-                                        : "connect.main.consumer.groups=" + String.join(",", consumers) + "\n"));
+                (file, text) -> text
+                        + client("connect.main.kafka.", name + "-monitor")
+                        + (consumers.isEmpty()
+                                ? ""
+                                : "connect.main.consumer.groups=" + String.join(",", consumers) + "\n"));
         files.put(
                 "outboxctl.properties",
                 "# For outboxctl --config, or OUTBOXCTL_CONFIG.\nconnector=" + name + "\n"
@@ -112,12 +116,6 @@ record SecuredFiles(String name, String secrets, Properties worker, List<String>
         return rules.stream()
                 .map(rule -> "allow " + login + " " + rule + "\n")
                 .collect(Collectors.joining("", "\n# " + comment + "\nlogin " + login + "\n", ""));
-    }
-
-    private String workerLogin() {
-        return workerHasLogin()
-                ? ""
-                : "\n# The worker's login. Each other connector needs one too.\n" + text("", login(name + "-worker"));
     }
 
     private boolean workerHasLogin() {

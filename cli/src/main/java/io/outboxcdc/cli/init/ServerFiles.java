@@ -13,34 +13,12 @@ import java.util.Objects;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 
-/** The settings that a pipeline needs on the PostgreSQL server. */
+/** The scripts for the servers' administrators. */
 final class ServerFiles {
 
-    static final String POSTGRES = "postgresql.conf";
     static final String DBA = "dba.sql";
 
     private ServerFiles() {}
-
-    static String postgres(int slots) {
-        return """
-
-                # Compare these settings with the server's, or with the parameters of your managed service.
-
-                # Required. Changing it needs a restart.
-                wal_level = logical
-
-                # Lets verify, replay and slot recovery use the commit order. Changing it needs a restart.
-                track_commit_timestamp = on
-
-                # Without a limit, a stopped connector can fill the disk. The limit applies to every slot of the server, and
-                # invalidates any that exceeds it. Choose it with their owners: docs/how-to/install.md#4-limit-the-wal
-                #max_slot_wal_keep_size = 10GB
-
-                # The pipeline uses %d of each. Allow twice that for repairs, plus your standbys and other slots.
-                #max_replication_slots = %2$d
-                #max_wal_senders = %2$d
-                """.formatted(slots, 8 + 2 * slots);
-    }
 
     static String dba(PipelineNames names, Broker broker) throws IOException {
         Map<String, String> values = new HashMap<>(Map.of(

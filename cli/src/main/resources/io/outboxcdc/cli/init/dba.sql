@@ -69,6 +69,6 @@ GRANT CONNECT, TEMPORARY ON DATABASE :"DBNAME" TO @recovery@;
 
 DO $$ BEGIN
     IF current_setting('wal_level') <> 'logical' THEN
-        RAISE WARNING 'wal_level is not logical. Apply the settings in postgresql.conf, and restart the server.';
+        RAISE WARNING 'wal_level is not logical. Set wal_level = logical and track_commit_timestamp = on, and restart the server.';
     END IF;
 END $$;

@@ -1,8 +1,11 @@
 package io.outboxcdc.it.commands;
 
+import com.fasterxml.jackson.databind.node.ObjectNode;
+import io.outboxcdc.it.fixture.OperatedPipeline;
 import io.outboxcdc.it.fixture.Outboxctl;
 import io.outboxcdc.it.fixture.TestHome;
 import io.outboxcdc.pipeline.connect.file.ConnectorFile;
+import io.outboxcdc.pipeline.connect.file.ShippedConnector;
 import io.outboxcdc.pipeline.model.Pipeline;
 import io.outboxcdc.sql.SqlScripts;
 import org.junit.jupiter.api.Tag;
@@ -12,11 +15,14 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.ValueSource;
 
+import java.io.IOException;
+import java.nio.file.DirectoryStream;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Map;
 import java.util.stream.Stream;
 
 import static org.assertj.core.api.Assertions.assertThat;
@@ -50,19 +56,41 @@ public class InitCommandIT {
     }
 
     @Test
-    void theWorkerSettingsFollowTheDeliveryModeAndLeaveTheClusterIdentityAlone(@TempDir Path folder) throws Exception {
-        Path worker = folder.resolve("connect-worker.properties");
+    void theConnectorIsTheShippedFileAndNeedsNothingOfTheWorkers(@TempDir Path folder) throws Exception {
+        Outboxctl.run(Map.of(), "init", folder.toString()).expect(0);
 
-        init(folder, "--name=billing", "--exactly-once");
-        assertThat(worker)
-                .content()
-                .contains(
-                        "exactly.once.source.support=enabled",
-                        "offset.flush.interval.ms=1000",
-                        "scheduled.rebalance.max.delay.ms=")
-                .doesNotContain("group.id", "storage.topic", "bootstrap.servers");
-        init(folder, "--name=billing", "--force");
-        assertThat(worker).content().doesNotContain("exactly.once.source.support=enabled");
+        assertThat(connector(folder)).containsAllEntriesOf(ShippedConnector.read(TestHome.path()));
+        assertThat(folder).isDirectoryNotContaining("glob:**/{connect-worker.properties,postgresql.conf}");
+    }
+
+    @Test
+    void theAddressAndTlsComeFromTheUrlButItsLoginDoesNot(@TempDir Path folder) throws Exception {
+        String url = "postgresql://owner:hunter2@db.example.com:6432/billing?sslmode=verify-ca";
+
+        String printed = Outboxctl.run(Map.of("JDBC_URL", url), "init", folder.toString(), "--name=billing")
+                .expect(0)
+                .text();
+
+        assertThat(connector(folder))
+                .containsEntry("database.hostname", "db.example.com")
+                .containsEntry("database.port", "6432")
+                .containsEntry("database.dbname", "billing")
+                .containsEntry("database.sslmode", "verify-ca")
+                .containsEntry("database.password", "${file:/opt/kafka/secrets/billing.password:password}");
+        String monitor = Files.readString(folder.resolve("slot-monitor.properties"));
+        assertThat(monitor).contains("=jdbc:postgresql://db.example.com:6432/billing?sslmode=verify-ca\n");
+        assertThat(printed + monitor + connector(folder)).doesNotContain("hunter2");
+    }
+
+    @ParameterizedTest
+    @CsvSource({"--kubernetes,kubernetes/connectors/connector.yml", "--broker=nats,application.properties"})
+    void everyConnectorRequiresTls(String option, String file, @TempDir Path folder) throws Exception {
+        Outboxctl.run(Map.of(), "init", folder.toString(), option).expect(0);
+
+        assertThat(Files.readAllLines(folder.resolve(file)))
+                .filteredOn(line -> line.matches(".*(sslmode|jdbc:postgresql).*"))
+                .isNotEmpty()
+                .allMatch(line -> line.matches(".*sslmode\\W+require\\W?"));
     }
 
     @ParameterizedTest
@@ -83,7 +111,7 @@ public class InitCommandIT {
 
     @Test
     @Tag("smoke")
-    void aSecuredWorkerKeepsItsLoginAndProviders(@TempDir Path folder) throws Exception {
+    void aSecuredWorkerKeepsItsLogin(@TempDir Path folder) throws Exception {
         Path worker = Files.writeString(
                 folder.resolve("existing.properties"),
                 "group.id=shared\nconfig.storage.topic=c\noffset.storage.topic=o\nstatus.storage.topic=s\nconfig.providers=vault\nsasl.jaas.config=secret");
@@ -91,10 +119,7 @@ public class InitCommandIT {
         assertThat(init(folder, "--name=billing", "--secure", "--worker-config=" + worker))
                 .isZero();
 
-        assertThat(folder.resolve("connect-worker.properties"))
-                .content()
-                .contains("config.providers=vault,env,file")
-                .doesNotContain("sasl.");
+        assertThat(folder.resolve("connect-worker.properties")).doesNotExist();
         assertThat(folder.resolve("kafka-admin.sh"))
                 .content()
                 .contains("--transactional-id shared-billing-", "--topic o\n")
@@ -103,7 +128,7 @@ public class InitCommandIT {
 
     @Test
     @Tag("smoke")
-    void aPasswordFileReplacesTheVariableOfEveryShard(@TempDir Path folder) throws Exception {
+    void everyShardGetsThePasswordFile(@TempDir Path folder) throws Exception {
         assertThat(init(folder, "--name=billing", "--shards=2", "--password-file=/run/secrets/db"))
                 .isZero();
 
@@ -111,9 +136,6 @@ public class InitCommandIT {
                 .content()
                 .contains("${file:/run/secrets/db:password}")
                 .doesNotContain("DB_PASSWORD");
-        assertThat(folder.resolve("connect-worker.properties"))
-                .content()
-                .contains("config.providers=env,file\n", "allowed.paths=/run/secrets\n");
     }
 
     @Test
@@ -174,6 +196,7 @@ public class InitCommandIT {
                 "--name=a --secure --secrets-dir=relative",
                 "--name=a --secure --consumer=$(id)",
                 "--name=a --secure --consumer=a-worker",
+                "--name=a --secure --consumer=a",
                 "--name=a --secure --broker=nats",
                 "--name=a --password-file=relative",
                 "--name=a --secure --password-file=/elsewhere/a.password",
@@ -186,6 +209,25 @@ public class InitCommandIT {
     void badArgumentsWriteNothing(String arguments, @TempDir Path folder) throws Exception {
         assertThat(init(folder, arguments.split(" "))).isEqualTo(2);
         assertThat(folder).isEmptyDirectory();
+    }
+
+    /** Gives the generated connectors what a local stack's worker has: variables instead of a password file, and TLS only if it is secured. */
+    public static void fitToLocalStack(Path folder) throws IOException {
+        try (DirectoryStream<Path> files = Files.newDirectoryStream(folder, "connector*.json")) {
+            for (Path file : files) {
+                ObjectNode config = (ObjectNode) OperatedPipeline.JSON.readTree(file.toFile());
+                ShippedConnector.variables("OUTBOX_").forEach(config::put);
+                if (!config.has("database.sslrootcert")) {
+                    config.put("database.sslmode", "prefer");
+                }
+                Files.writeString(file, config.toPrettyString());
+            }
+        }
+    }
+
+    private static Map<String, String> connector(Path folder) throws IOException {
+        return ConnectorFile.parse(Files.readString(folder.resolve("connector.json")))
+                .settings();
     }
 
     public static int init(Path folder, String... options) throws Exception {

@@ -76,13 +76,13 @@ record InstalledCase(PipelineCase spec, LocalStack stack, Path folder) {
 
     /** The worker is already running, so it has only the shipped variables. */
     private List<String> configureConnectors() throws IOException {
+        InitCommandIT.fitToLocalStack(folder);
         List<String> connectors = new ArrayList<>();
         try (Stream<Path> files = Files.list(folder)) {
             for (Path file : files.filter(each -> each.toString().endsWith(".json"))
                     .sorted()
                     .toList()) {
-                ObjectNode config = (ObjectNode)
-                        OperatedPipeline.JSON.readTree(Files.readString(file).replace(variablePrefix(), "OUTBOX_"));
+                ObjectNode config = (ObjectNode) OperatedPipeline.JSON.readTree(file.toFile());
                 spellOutNames(config);
                 spec.configure(config.put("database.dbname", spec.name()));
                 connectors.add(Files.writeString(file, config.toString()).toString());
@@ -106,9 +106,6 @@ record InstalledCase(PipelineCase spec, LocalStack stack, Path folder) {
     private Map<String, String> environment() {
         Map<String, String> variables = new HashMap<>(OperatedPipeline.environment());
         variables.put("JDBC_URL", database().jdbcUrl());
-        variables.put(variablePrefix() + "DB_HOST", database().host());
-        variables.put(variablePrefix() + "DB_PORT", String.valueOf(database().port()));
-        variables.put(variablePrefix() + "DB_NAME", spec.name());
         variables.put(variablePrefix() + "MONITOR_PASSWORD", stack.cdcPassword());
         return variables;
     }

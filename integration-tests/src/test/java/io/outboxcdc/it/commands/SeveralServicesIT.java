@@ -171,7 +171,8 @@ class SeveralServicesIT {
         Path files = folder.resolve(service.name());
         List<String> init = new ArrayList<>(List.of("init", files.toString(), "--name", service.name()));
         init.addAll(List.of(options));
-        succeed(init.toArray(String[]::new));
+        Outboxctl.run(Map.of("JDBC_URL", admin(service).jdbcUrl(), "PGSSLMODE", "disable"), init.toArray(String[]::new))
+                .expect(0);
         new OutboxTable(stack.postgres()).execute("CREATE DATABASE " + service.slot());
         OutboxTable database = new OutboxTable(admin(service));
         if (!service.equals(SHOP)) {
@@ -185,28 +186,13 @@ class SeveralServicesIT {
                 CREATE USER %1$sapp PASSWORD '%2$s' IN ROLE %1$swriter, %3$s;
                 CREATE USER %1$smaintenance PASSWORD '%2$s' IN ROLE %1$sowner""".formatted(service.role(""), stack.cdcPassword(), service.inboxRole("consumer")));
         String prefix = "OUTBOX_" + service.name().toUpperCase(Locale.ROOT).replace('-', '_') + "_";
-        Map.of(
-                        "DB_HOST",
-                        stack.postgres().host(),
-                        "DB_PORT",
-                        String.valueOf(stack.postgres().port()),
-                        "DB_NAME",
-                        service.slot(),
-                        "MONITOR_PASSWORD",
-                        stack.cdcPassword(),
-                        "MAINTENANCE_PASSWORD",
-                        stack.cdcPassword())
-                .forEach((name, value) -> ENVIRONMENT.put(prefix + name, value));
+        ENVIRONMENT.put(prefix + "MONITOR_PASSWORD", stack.cdcPassword());
+        ENVIRONMENT.put(prefix + "MAINTENANCE_PASSWORD", stack.cdcPassword());
 
-        // The worker is already running, so use the password that it knows and resolve the other variables here.
-        Path connector = files.resolve("connector.json");
-        String config = Files.readString(connector).replace(prefix + "DB_PASSWORD", "OUTBOX_DB_PASSWORD");
-        for (Map.Entry<String, String> variable : ENVIRONMENT.entrySet()) {
-            config = config.replace("${env:" + variable.getKey() + "}", variable.getValue());
-        }
         succeed(
                 "deploy",
-                Files.writeString(connector, config).toString(),
+                files.resolve("connector.json").toString(),
+                "--set=database.password=${env:OUTBOX_DB_PASSWORD}",
                 "--connect-url",
                 stack.connectUrl().toString(),
                 "--bootstrap-servers",

@@ -1,5 +1,6 @@
 package io.outboxcdc.it.guides;
 
+import io.outboxcdc.it.fixture.DocumentedBlocks;
 import io.outboxcdc.it.fixture.InstalledArchive;
 import io.outboxcdc.it.fixture.LoggedProcess;
 import io.outboxcdc.it.fixture.OutboxTable;
@@ -71,6 +72,8 @@ class ProductionPageIT {
                     + "export PGSSLMODE=verify-full PGSSLROOTCERT=/opt/kafka/secrets/ca.pem");
             runAdministratorsScripts(stack, certificate);
             runNext("connect-worker.properties");
+            terminal.configureWorker(DocumentedBlocks.of("docs/how-to/install.md#enable-exactly-once", "properties")
+                    .get(0));
             Files.writeString(
                     folder.resolve("production/slot-monitor.properties"),
                     "http.port=0\ndatabase.outbox.upkeep.interval=2s\ndatabase.outbox.audit.interval=1s\n",
@@ -81,8 +84,9 @@ class ProductionPageIT {
                         .endsWith("Connector outbox delivers.\n");
                 String start = steps.next("slot-monitor").strip().replaceFirst(" &$", "");
                 shell(start + " --check").awaitExit(0);
-                assertThat(shell("unset OUTBOX_DB_HOST; " + start + " --check").awaitExit(1))
-                        .contains("OUTBOX_DB_HOST");
+                assertThat(shell("unset OUTBOX_MONITOR_PASSWORD; " + start + " --check")
+                                .awaitExit(1))
+                        .contains("OUTBOX_MONITOR_PASSWORD");
                 // Before the monitor starts: during its upkeep, the command has nothing to do.
                 assertThat(shell("PGUSER=shop_app outboxctl maintain").awaitExit(1))
                         .contains("GRANT ", "TO shop_app;");
@@ -111,6 +115,7 @@ class ProductionPageIT {
                 .replace("...", "secret"));
         terminal.type("export PATH=\"$PWD/bin:$PATH\"; sh plugin/install-plugin.sh /opt/kafka/plugins");
         terminal.type(ReadmeIT.block("(umask"));
+        terminal.configureWorker(DocumentedBlocks.of("README.md", "properties").get(0));
     }
 
     /** The DBA's script, the owner's installation and the Kafka administrator's script. */
@@ -126,7 +131,7 @@ class ProductionPageIT {
 
         Files.writeString(
                 folder.resolve("admin.properties"), SecuredPipeline.text(SecuredPipeline.administrator(certificate)));
-        assertThat(terminal.type(steps.next("doctor --exactly-once").strip() + " --kafka-config admin.properties"))
+        assertThat(terminal.type("outboxctl doctor --exactly-once --kafka-config admin.properties"))
                 .contains("Errors: 0.");
         String[] lines = steps.next("kafka-admin.sh").split("\n", 2);
         terminal.typeKafkaTools(lines[0]);

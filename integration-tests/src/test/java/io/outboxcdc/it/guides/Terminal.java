@@ -53,7 +53,6 @@ final class Terminal {
         replace("http://localhost:8083", connect.toString());
         replace("localhost:9092", stack.bootstrapServers());
         replace("localhost:5432/", stack.postgres().host() + ":" + port + "/");
-        replace("localhost OUTBOX_DB_PORT=5432", stack.postgres().host() + " OUTBOX_DB_PORT=" + port);
     }
 
     /** Another shell on the same machine, with its own variables. */

@@ -33,7 +33,8 @@ class StrimziResourcesTest {
     /** The interceptor of Strimzi's {@code spec.tracing} would replace the writer's trace. */
     @Test
     void theConnectorIsTheShippedFileWithoutTheWorkersInterceptors() throws IOException {
-        ObjectNode config = WRITER.valueToTree(ShippedConnector.withVariables(Resources.HOME, "OUTBOX_"));
+        ObjectNode config = WRITER.valueToTree(ShippedConnector.read(Resources.HOME));
+        ShippedConnector.variables("OUTBOX_").forEach(config::put);
         config.put("producer.override.interceptor.classes", "");
         ObjectNode resource = resource("kafka.strimzi.io/v1", "KafkaConnector", "outbox");
         resource.withObject("/metadata/labels").put("strimzi.io/cluster", "outbox");

@@ -50,6 +50,8 @@ class StrimziWorkerIT {
             JsonNode resource = Resources.only(
                     Resources.of(TestHome.path().resolve("connector-configs/strimzi/connectors/outbox-connector.yml")),
                     "KafkaConnector");
+            // The stack's server has no TLS.
+            resource.withObject("/spec/config").put("database.sslmode", "disable");
             new StandInOperator(pipeline.stack().connect(), resource).deploy();
 
             UUID id = new OutboxTable(pipeline.stack().postgres()).insert(OutboxRow.of("shipment"));

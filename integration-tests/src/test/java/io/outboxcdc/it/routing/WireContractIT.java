@@ -25,6 +25,7 @@ public class WireContractIT extends OperatedPipeline {
     void theCloudEventAndTheDeadLetterMatchThePage(@TempDir Path folder) throws Exception {
         assertThat(InitCommandIT.init(folder, "--name=outbox", "--format=cloudevents"))
                 .isZero();
+        InitCommandIT.fitToLocalStack(folder);
         run(0, "deploy " + folder.resolve("connector.json"));
         OutboxRow row =
                 OutboxRow.of("invoice").key("42").eventType("InvoiceSent").payload("{\"total\":12.30}");

@@ -69,6 +69,7 @@ final class ServerPipeline implements AutoCloseable {
                         "maintenance-secret")
                 .forEach((name, value) -> environment.put("OUTBOX_BILLING_" + name, value));
         environment.putAll(Map.of("JDBC_URL", url, "NATS_URL", broker.url(), "RABBITMQ_URL", broker.url()));
+        environment.put("PGSSLMODE", "disable");
         engine = newEngine();
         monitor = LoggedProcess.isolated(
                 folder,

@@ -230,7 +230,7 @@ class SchemaCommandIT extends EachPostgresVersion {
                 .expect(0);
 
         assertThat(run.at("/settings")).contains("bytea", "5000", "shop_outbox");
-        assertThat(init.text() + run.text()).doesNotContain("secret");
+        assertThat(init.text() + run.text()).doesNotContain("secret'1", "secret2", "secret3");
         assertThat(database.query("SELECT rolname FROM pg_authid WHERE rolpassword IS NOT NULL"))
                 .hasSize(3);
         assertThat(database.one("SELECT pg_has_role('My App', 'shop_outbox_writer', 'USAGE')"))
