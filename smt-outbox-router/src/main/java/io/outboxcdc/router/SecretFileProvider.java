@@ -29,7 +29,8 @@ public final class SecretFileProvider implements ConfigProvider {
 
     @Override
     public void configure(Map<String, ?> parameters) {
-        List<Path> paths = Stream.of(Objects.toString(parameters.get(ALLOWED), "").split(",", -1))
+        List<Path> paths = Stream.of(
+                        Objects.toString(parameters.get(ALLOWED), "").split(",", -1))
                 .map(path -> Path.of(path.strip()).normalize())
                 .toList();
         if (!paths.stream().allMatch(Path::isAbsolute)) {

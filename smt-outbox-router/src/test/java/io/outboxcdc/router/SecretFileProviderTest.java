@@ -23,7 +23,8 @@ class SecretFileProviderTest {
     @Test
     void onlyTheAllowedFoldersAreReadEvenIfTheyAreCreatedLater(@TempDir Path root) throws IOException {
         provider.configure(Map.of("allowed.paths", root + "/absent, " + root + "/secrets"));
-        Path inside = Files.writeString(Files.createDirectory(root.resolve("secrets")).resolve("db"), "password=own");
+        Path inside =
+                Files.writeString(Files.createDirectory(root.resolve("secrets")).resolve("db"), "password=own");
         Files.writeString(root.resolve("secrets-of-the-worker"), "password=other");
 
         assertThat(provider.get(inside.toString(), Set.of("password")).data()).containsEntry("password", "own");

@@ -28,7 +28,8 @@ record DatabaseSettings(Map<String, String> connector, String url) {
         }
         PostgresUrl url = url(environment);
         if (url.servers().size() > 1) {
-            throw new UsageError("JDBC_URL names several servers. For init, give the one address that leads to the primary.");
+            throw new UsageError(
+                    "JDBC_URL names several servers. For init, give the one address that leads to the primary.");
         }
         String server = url.servers().get(0);
         int colon = server.lastIndexOf(':');

@@ -46,13 +46,17 @@ class MistakenFileIT extends OperatedPipeline {
             connect().put("copy", ConnectorVariant.json(file));
             await().atMost(SOON).until(() -> {
                 events.add(deliver());
-                return Files.readString(pipeline.stack().connectProcess().log()).contains("[task-thread-copy-0] BaseSourceTask: No previous");
+                return Files.readString(pipeline.stack().connectProcess().log())
+                        .contains("[task-thread-copy-0] BaseSourceTask: No previous");
             });
 
             stop("outbox", "outbox");
             events.add(outbox.insert(OutboxRow.of("copied").key("1")));
             await().atMost(SOON)
-                    .until(() -> connect().status("copy").filter(status -> status.hasFailed()).isPresent()
+                    .until(() -> connect()
+                                    .status("copy")
+                                    .filter(status -> status.hasFailed())
+                                    .isPresent()
                             || !topics.records("copy.copied").isEmpty());
             assertThat(topics.records("copy.copied")).isEmpty();
             run(0, "resume --connector outbox");

@@ -43,7 +43,9 @@ record CurrentPassword(DatabaseAddress address, String role) {
         // SCRAM-SHA-256$ITERATIONS:SALT$STORED_KEY:SERVER_KEY
         String[] parts = hash.split("[$:]", -1);
         return PasswordUtil.encodeScramSha256(
-                password.toCharArray(), Integer.parseInt(parts[1]), Base64.getDecoder().decode(parts[2]));
+                password.toCharArray(),
+                Integer.parseInt(parts[1]),
+                Base64.getDecoder().decode(parts[2]));
     }
 
     private boolean logsIn(String password) {

@@ -6,6 +6,7 @@ import io.outboxcdc.pipeline.postgres.Sql;
 import io.outboxcdc.sql.SqlScriptException;
 import io.outboxcdc.sql.SqlScripts;
 import io.outboxcdc.sql.internal.Poolers;
+import io.outboxcdc.sql.internal.task.SqlTransactions;
 import org.postgresql.util.PSQLException;
 import org.postgresql.util.PSQLState;
 import org.postgresql.util.ServerErrorMessage;
@@ -104,16 +105,15 @@ public record SchemaUpgrade(Connection connection, Duration patience, Consumer<S
      * run, which retries them or lists the statements for an administrator.
      */
     private void rehearse(SqlScripts scripts, Map<String, String> settings) throws SQLException {
-        connection.setAutoCommit(false);
         try (Statement statement = connection.createStatement()) {
             statement.setEscapeProcessing(false);
-            statement.execute("SET LOCAL lock_timeout = '1s'");
-            for (Map.Entry<String, String> setting : settings.entrySet()) {
-                Sql.text(connection, "SELECT set_config(?, ?, true)", setting.getKey(), setting.getValue());
-            }
-            for (String script : scripts.texts().values()) {
-                statement.execute(script);
-            }
+            SqlTransactions.rolledBack(connection, () -> {
+                statement.execute("SET LOCAL lock_timeout = '1s'");
+                for (Map.Entry<String, String> setting : settings.entrySet()) {
+                    Sql.text(connection, "SELECT set_config(?, ?, true)", setting.getKey(), setting.getValue());
+                }
+                return statement.execute(String.join("\n", scripts.texts().values()));
+            });
         } catch (PSQLException e) {
             ServerErrorMessage error = e.getServerErrorMessage();
             if (error != null && REFUSALS.contains(String.valueOf(e.getSQLState()))) {
@@ -124,8 +124,6 @@ public record SchemaUpgrade(Connection connection, Duration patience, Consumer<S
                                 .collect(Collectors.joining("\n"))),
                         e);
             }
-        } finally {
-            Sql.endTransaction(connection);
         }
     }
 

@@ -57,7 +57,7 @@ final class ServerChecks {
             out.warn(
                     key,
                     key + " is -1: an inactive slot can fill the disk",
-                    "Set a limit that fits the WAL volume. Any slot that retains more is then lost; see docs/how-to/install.md#4-limit-the-wal.");
+                    "Set a limit that fits the WAL volume. Any slot that retains more is then lost; see docs/how-to/install.md#limit-the-wal.");
         }
         long idle = server.idleSlotTimeoutSeconds();
         if (idle > 0 && idle < DAY_SECONDS) {

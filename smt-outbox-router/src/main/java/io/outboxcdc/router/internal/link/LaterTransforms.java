@@ -26,6 +26,11 @@ public record LaterTransforms(Map<String, String> connector) {
                     + DEBEZIUM
                     + "(ActivateTracingSpan|ExtractNewRecordState|Filter|HeaderToValue|OpenLineage|PartitionRouting|TimezoneConverter)");
 
+    /** Whether one may remove or mask any part of an event. */
+    public boolean mayMask() {
+        return !masking().equals(Masking.NONE);
+    }
+
     /** What they may remove or mask. */
     public Masking masking() {
         boolean unknown = others().anyMatch(type ->

@@ -30,8 +30,7 @@ final class MaskedColumns {
                 .forEach(placed -> names.add(placed.column().name()));
         // These columns may be unreadable, so any mention of a dropped header counts.
         Stream.concat(table.headers().stream(), table.spanContext().stream())
-                .filter(column -> masking.headers().stream()
-                        .anyMatch(String.valueOf(column.of(event.row()))::contains))
+                .filter(column -> masking.headers().stream().anyMatch(String.valueOf(column.of(event.row()))::contains))
                 .forEach(column -> names.add(column.name()));
 
         List.of(table.id(), table.aggregateType(), table.eventType().orElse(table.id()))
