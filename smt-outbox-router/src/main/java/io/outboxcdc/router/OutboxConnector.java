@@ -47,10 +47,6 @@ public final class OutboxConnector extends PostgresConnector {
     /** On request, the result also says which server the connector would read. */
     @Override
     public Config validate(Map<String, String> settings) {
-        if (OutboxName.isForgottenIn(settings)) {
-            return new Config(
-                    List.of(new ConfigValue(OutboxName.OPTION, null, List.of(), List.of(OutboxName.HOW_TO_SET))));
-        }
         Map<String, String> effective = ConnectorDefaults.addTo(settings);
         return refuseUnsafe(effective, IdentityProbe.answer(effective, super.validate(effective)));
     }
@@ -75,6 +71,11 @@ public final class OutboxConnector extends PostgresConnector {
         Map<String, ConfigValue> values = new HashMap<>(super.validateAllFields(config));
         values.putAll(GuardOption.addTo(new ConfigDef()).validateAll(config.asMap()));
         RequestsInFlight.validate(config.asMap()).ifPresent(refused -> values.put(refused.name(), refused));
+        if (OutboxName.isForgottenIn(config.asMap())) {
+            values.put(
+                    OutboxName.OPTION,
+                    new ConfigValue(OutboxName.OPTION, null, List.of(), List.of(OutboxName.HOW_TO_SET)));
+        }
         HoldOptions hold = new HoldOptions(config.asMap());
         if (!hold.problems().isEmpty()) {
             String option = hold.option().orElseThrow();

@@ -80,7 +80,8 @@ public record Deployment(ConnectClient connect, ConnectReader connectReader, Dep
 
     /** Runs all checks and changes nothing. */
     public Plan plan() throws InterruptedException {
-        Optional<Finding> misnamed = NameReview.finding(request.settings(), request.database());
+        Optional<Finding> misnamed = NameReview.finding(request.settings(), request.database())
+                .filter(found -> !request.accepted().contains(found.code()));
         if (misnamed.isPresent()) {
             return new Plan(false, Optional.empty(), List.of(misnamed.get()), List.of());
         }
