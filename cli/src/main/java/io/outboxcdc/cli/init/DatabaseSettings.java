@@ -62,7 +62,7 @@ record DatabaseSettings(Map<String, String> connector, String url) {
         try {
             return PostgresUrl.parse(given.isBlank() ? SHIPPED : given, environment);
         } catch (IllegalArgumentException e) {
-            throw new UsageError("JDBC_URL: " + e.getMessage());
+            throw new UsageError("cannot use JDBC_URL. " + e.getMessage());
         }
     }
 }

@@ -98,7 +98,8 @@ class ConnectorFileTest {
 
     @Test
     void strimziAndPropertiesGiveTheSettingsOfTheJsonFile() throws IOException {
-        Map<String, String> settings = ShippedConnector.withVariables(Path.of(".."), "OUTBOX_");
+        Map<String, String> settings = ShippedConnector.read(Path.of(".."));
+        settings.putAll(ShippedConnector.variables("OUTBOX_"));
         settings.put("producer.override.interceptor.classes", "");
         Properties properties = new Properties();
         properties.putAll(settings);
