@@ -96,7 +96,7 @@ public final class UpgradeSteps {
                 findings.add(Finding.warning(
                         "dead.letter.unmasked",
                         "router",
-                        "after the upgrade, dead letters omit the payload, because a later transform may mask it."
+                        "after the upgrade, dead letters omit the values that a later transform may mask."
                                 + " An invalid row then fails the task unless PostgreSQL keeps it",
                         "If the dead-letter topic may have whole rows, set " + router.setting("dead.letter.unmasked")
                                 + "=true after you have replaced the plugin."));
