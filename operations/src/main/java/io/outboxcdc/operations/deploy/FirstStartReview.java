@@ -8,6 +8,7 @@ import io.outboxcdc.pipeline.postgres.catalog.CatalogReader;
 import io.outboxcdc.pipeline.postgres.catalog.CatalogTable;
 import io.outboxcdc.sql.internal.task.RecoveryOption;
 import io.outboxcdc.sql.internal.task.SqlTransactions;
+import io.outboxcdc.sql.internal.task.store.RowsBeforeSlot;
 
 import java.sql.Connection;
 import java.sql.SQLException;
@@ -18,14 +19,6 @@ import java.util.List;
 record FirstStartReview(Connection connection, Pipeline pipeline, String slot) {
 
     private static final String CODE = "ROWS_BEFORE_SLOT";
-
-    /** The age of the oldest of the slot's first transactions. Every row precedes a slot that has none. */
-    private static final String FIRST_CHANGES = """
-            SELECT coalesce(max(age(xid)), 0) FROM pg_logical_slot_peek_binary_changes(?, NULL, 10000,
-                'proto_version', '1', 'publication_names', quote_ident(?))""";
-
-    /** Needs no REPLICATION, but misses the rows since the server's oldest slot, from which a new one inherits this value. */
-    private static final String HORIZON = "SELECT age(catalog_xmin) FROM pg_replication_slots WHERE slot_name = ?";
 
     List<Finding> findings() throws SQLException {
         boolean delivered =
@@ -46,12 +39,8 @@ record FirstStartReview(Connection connection, Pipeline pipeline, String slot) {
 
     private List<Finding> findings(CatalogTable table) throws SQLException {
         String object = "table " + table.id().unquoted();
-        // Within one transaction, age() has one reference point.
-        SqlTransactions.begin(connection);
         try {
-            Sql.execute(connection, "SET LOCAL statement_timeout = '20s'");
-            String earlier = "SELECT FROM " + table.id().sql() + " WHERE age(xmin) > ? LIMIT 1";
-            if (!Sql.hasRows(connection, earlier, 0) || !Sql.hasRows(connection, earlier, slotAge())) {
+            if (!SqlTransactions.rolledBack(connection, () -> hasRowsBeforeSlot(table))) {
                 return List.of();
             }
             return List.of(Finding.error(
@@ -69,8 +58,6 @@ record FirstStartReview(Connection connection, Pipeline pipeline, String slot) {
                     "cannot check whether " + object + " has rows from before slot " + slot + ": "
                             + SqlErrors.firstLine(e),
                     "If it may, run outboxctl verify after the deployment."));
-        } finally {
-            SqlTransactions.end(connection);
         }
     }
 
@@ -80,12 +67,11 @@ record FirstStartReview(Connection connection, Pipeline pipeline, String slot) {
                 : "deploy with --accept " + CODE;
     }
 
-    private long slotAge() throws SQLException {
+    private boolean hasRowsBeforeSlot(CatalogTable table) throws SQLException {
+        Sql.execute(connection, "SET LOCAL statement_timeout = '20s'");
+        RowsBeforeSlot rows = new RowsBeforeSlot(connection, table.id().sql(), slot);
         boolean mayPeek =
                 Sql.isTrue(connection, "SELECT rolsuper OR rolreplication FROM pg_roles WHERE rolname = current_user");
-        return mayPeek
-                ? Sql.number(
-                        connection, FIRST_CHANGES, slot, pipeline.publication().orElse(slot))
-                : Sql.number(connection, HORIZON, slot);
+        return mayPeek ? rows.exist(pipeline.publication().orElse(slot)) : rows.existBeforeHorizon();
     }
 }

@@ -1,6 +1,7 @@
 package io.outboxcdc.it.sql.schema;
 
 import io.outboxcdc.it.sql.fixture.EachPostgresVersion;
+import io.outboxcdc.it.sql.fixture.Events;
 import io.outboxcdc.operations.slot.SlotRegistry;
 import io.outboxcdc.pipeline.binding.RecordedCluster;
 import io.outboxcdc.pipeline.postgres.Sql;
@@ -13,6 +14,7 @@ import io.outboxcdc.sql.TableName;
 import io.outboxcdc.sql.internal.task.SlotRow;
 import io.outboxcdc.sql.internal.task.SqlTransactions;
 import io.outboxcdc.sql.internal.task.store.OutboxStore;
+import io.outboxcdc.sql.internal.task.store.RowsBeforeSlot;
 import io.outboxcdc.sql.internal.task.store.StoredTable;
 import io.outboxcdc.sql.internal.task.store.SupportingTable;
 import org.junit.jupiter.api.BeforeEach;
@@ -152,6 +154,22 @@ class OutboxStoreIT extends EachPostgresVersion {
             assertThat(Arrays.stream(SupportingTable.values())
                             .filter(kind -> store.table(kind).ownedLikeOutbox()))
                     .containsExactly(SupportingTable.DEAD_LETTER);
+        }
+    }
+
+    @ParameterizedTest
+    @CsvSource({"false, false", "false, true", "true, false", "true, true"})
+    void onlyRowsThatWereWrittenBeforeASlotPrecedeIt(boolean before, boolean after) throws SQLException {
+        database.run("SELECT pg_drop_replication_slot('outbox')", before ? Events.INSERT : "SELECT");
+        database.run(
+                "SELECT pg_create_logical_replication_slot('outbox', 'pgoutput')", after ? Events.INSERT : "SELECT");
+
+        try (Connection connection = database.connect()) {
+            RowsBeforeSlot rows = new RowsBeforeSlot(connection, OUTBOX.sql(), "outbox");
+
+            assertThat(rows.exist("outbox")).isEqualTo(before);
+            // The horizon can be older than the slot, so it may miss rows. It must never report a later one.
+            assertThat(rows.existBeforeHorizon() && !before).isFalse();
         }
     }
 

@@ -6,6 +6,7 @@ import io.outboxcdc.router.internal.smt.config.Check;
 import io.outboxcdc.router.internal.smt.config.RouterOption;
 import io.outboxcdc.sql.internal.task.RecoveryOption;
 import io.outboxcdc.sql.internal.task.TaskCode;
+import io.outboxcdc.sql.internal.task.store.RowsBeforeSlot;
 import org.apache.kafka.connect.errors.ConnectException;
 
 import java.sql.SQLException;
@@ -35,11 +36,6 @@ record EarlierRows(StreamSettings settings, CaptureSettings capture, List<TableI
             WHERE nspname = ? AND c.relname = ? AND EXISTS (SELECT FROM pg_attribute WHERE attrelid = c.oid AND lower(attname) = lower(?))
             GROUP BY 1, 2""";
 
-    /** One statement, so that both ages have one reference point. Every row precedes a slot that holds no transaction. */
-    private static final String BEFORE_SLOT = """
-            SELECT EXISTS (SELECT FROM %s WHERE age(xmin) > (SELECT coalesce(max(age(xid)), 0)
-                FROM pg_logical_slot_peek_binary_changes(?, NULL, 10000, 'proto_version', '1', 'publication_names', quote_ident(?))))""";
-
     /** @param uncounted whether it has pages that neither its statistics nor an open transaction explain, as after a crash */
     private record Outbox(
             String name,
@@ -68,8 +64,7 @@ record EarlierRows(StreamSettings settings, CaptureSettings capture, List<TableI
     }
 
     private boolean precedesSlot(Session session, Outbox outbox) throws SQLException {
-        return session.one(
-                BEFORE_SLOT.formatted(outbox.name), row -> row.getBoolean(1), settings.slot(), settings.publication());
+        return new RowsBeforeSlot(session.jdbc(), outbox.name, settings.slot()).exist(settings.publication());
     }
 
     private ConnectException skipped(Outbox outbox) {
@@ -87,8 +82,8 @@ record EarlierRows(StreamSettings settings, CaptureSettings capture, List<TableI
             return;
         }
         for (Outbox outbox : outboxes(session)) {
-            String several = "SELECT EXISTS (SELECT FROM " + outbox.name + " OFFSET 1)";
-            if (outbox.publishesRows && outbox.readable && session.one(several, row -> row.getBoolean(1))) {
+
+            if (outbox.publishesRows && outbox.readable && session.exists("SELECT FROM " + outbox.name + " OFFSET 1")) {
                 throw new ConnectException(TaskCode.SNAPSHOT_UNORDERED.message(
                         ("By default, Debezium would publish the rows of %s in a snapshot, which has no order. Set snapshot.mode=no_data"
                                         + " to read only the slot. If the slot is missing or lacks undelivered rows, first run: %s."
@@ -147,9 +142,7 @@ record EarlierRows(StreamSettings settings, CaptureSettings capture, List<TableI
     }
 
     private void requireNone(Session session, Outbox outbox, boolean hadRows) throws SQLException {
-        boolean hasRows = outbox.readable
-                ? session.one("SELECT EXISTS (SELECT FROM " + outbox.name + ")", row -> row.getBoolean(1))
-                : outbox.hasPages;
+        boolean hasRows = outbox.readable ? session.exists("SELECT FROM " + outbox.name) : outbox.hasPages;
         if (hasRows && !outbox.publishesRows) {
             throw refusal(
                     "the rows of " + outbox.name,
