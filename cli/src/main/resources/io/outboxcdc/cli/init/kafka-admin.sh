@@ -68,7 +68,7 @@ allow() {
 @logins@
 if $relay; then
   login @name@-relay
-  allow @name@-relay --operation Read --operation Write --operation Create --resource-pattern-type prefixed --topic @name@.
+  allow @name@-relay --operation Read --operation Write --operation Create --operation DescribeConfigs --resource-pattern-type prefixed --topic @name@.
   allow @name@-relay --operation Read --resource-pattern-type prefixed --group outbox-relay-
   allow @name@-relay --operation Write --resource-pattern-type prefixed --transactional-id outbox-relay-
 fi

@@ -24,6 +24,7 @@ import java.util.concurrent.ExecutionException;
 public final class AtLeastOncePublisher implements Publisher {
 
     private final ClientSettings settings;
+    private final Admin admin;
     private final String id;
     private final Optional<BatchNote> lastNote;
     private StoppingProducer producer;
@@ -39,9 +40,10 @@ public final class AtLeastOncePublisher implements Publisher {
      */
     public AtLeastOncePublisher(ClientSettings settings, Admin admin, String id, String position) {
         this.settings = settings;
+        this.admin = admin;
         this.id = id;
         this.lastNote = readNote(admin, id, new TopicPartition(position, 0));
-        this.producer = new StoppingProducer(settings, id);
+        this.producer = new StoppingProducer(settings, admin, id);
     }
 
     /** A consumer would wait for pending transactions, and so forever for one whose marker the brokers have lost. */
@@ -87,7 +89,7 @@ public final class AtLeastOncePublisher implements Publisher {
             outcome.refused().forEach((sent, error) -> refused.put(order.get(sent), error));
             accepted.addAll(outcome.accepted());
             producer.close();
-            producer = new StoppingProducer(settings, id);
+            producer = new StoppingProducer(settings, admin, id);
         }
         return refused;
     }

@@ -30,11 +30,17 @@ public record ClientSettings(Map<String, String> given) {
             // second.
             ProducerConfig.MAX_IN_FLIGHT_REQUESTS_PER_CONNECTION, "1");
 
+    /** The size from which the producer's batches grow. */
+    static final long BATCH_BYTES = 65_536;
+
     private static final Map<String, String> DEFAULTS = Map.of(
             ProducerConfig.COMPRESSION_TYPE_CONFIG,
             "lz4",
             ProducerConfig.BATCH_SIZE_CONFIG,
-            "65536",
+            String.valueOf(BATCH_BYTES),
+            // The operating system sizes it. Kafka's 128 kB would limit the bytes per round trip.
+            ProducerConfig.SEND_BUFFER_CONFIG,
+            "-1",
             ProducerConfig.MAX_REQUEST_SIZE_CONFIG,
             "1048576",
             ProducerConfig.TRANSACTION_TIMEOUT_CONFIG,

@@ -1,5 +1,6 @@
 package io.outboxcdc.relay.publish;
 
+import org.apache.kafka.clients.admin.Admin;
 import org.apache.kafka.clients.consumer.ConsumerGroupMetadata;
 import org.apache.kafka.clients.consumer.OffsetAndMetadata;
 import org.apache.kafka.clients.producer.KafkaProducer;
@@ -36,17 +37,20 @@ final class ShardProducer implements AutoCloseable {
     private static final Duration CLOSE = Duration.ofSeconds(5);
 
     private final KafkaProducer<byte[], byte[]> producer;
+    private final RecordSender sender;
     private final Duration sendTimeout;
 
     /**
      * Creates the producer and initializes its transactions.
      *
-     * @param sendTimeout how long to wait for a batch's acknowledgements; must exceed the transaction timeout
+     * @param id the transactional id
      * @throws KafkaException if Kafka is unavailable or denies access
      */
-    ShardProducer(Map<String, Object> settings, Duration sendTimeout) {
-        this.sendTimeout = sendTimeout;
-        this.producer = new KafkaProducer<>(settings, new ByteArraySerializer(), new ByteArraySerializer());
+    ShardProducer(ClientSettings settings, Admin admin, String id) {
+        this.sendTimeout = settings.sendTimeout();
+        this.producer = new KafkaProducer<>(
+                settings.transactionalProducer(id), new ByteArraySerializer(), new ByteArraySerializer());
+        this.sender = new RecordSender(producer, settings, admin);
         try {
             producer.initTransactions();
         } catch (RuntimeException e) {
@@ -66,10 +70,11 @@ final class ShardProducer implements AutoCloseable {
             Map<TopicPartition, OffsetAndMetadata> offset,
             ConsumerGroupMetadata group) {
         List<Future<RecordMetadata>> sent = new ArrayList<>(records.size());
+        sender.prepare(records);
         try {
             producer.beginTransaction();
             for (ProducerRecord<byte[], byte[]> record : records) {
-                Future<RecordMetadata> future = producer.send(record);
+                Future<RecordMetadata> future = sender.send(record, (metadata, error) -> {});
                 sent.add(future);
                 if (future.isDone()) {
                     stopAtTimeout(future);

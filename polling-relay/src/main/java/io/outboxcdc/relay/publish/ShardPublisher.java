@@ -1,6 +1,7 @@
 package io.outboxcdc.relay.publish;
 
 import io.outboxcdc.relay.core.BatchNote;
+import org.apache.kafka.clients.admin.Admin;
 import org.apache.kafka.clients.consumer.ConsumerGroupMetadata;
 import org.apache.kafka.clients.consumer.KafkaConsumer;
 import org.apache.kafka.clients.consumer.OffsetAndMetadata;
@@ -33,9 +34,9 @@ public final class ShardPublisher implements Publisher {
      * @param position the existing topic whose committed offsets carry the notes
      * @throws KafkaException if Kafka is unavailable or denies access
      */
-    public ShardPublisher(ClientSettings settings, String id, String position) {
+    public ShardPublisher(ClientSettings settings, Admin admin, String id, String position) {
         this.position = new TopicPartition(position, 0);
-        this.producer = new ShardProducer(settings.transactionalProducer(id), settings.sendTimeout());
+        this.producer = new ShardProducer(settings, admin, id);
         // The note is read after fencing, because the previous owner could commit until then.
         try (KafkaConsumer<byte[], byte[]> consumer =
                 new KafkaConsumer<>(settings.consumer(id), new ByteArrayDeserializer(), new ByteArrayDeserializer())) {

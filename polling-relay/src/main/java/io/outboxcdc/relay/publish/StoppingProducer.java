@@ -1,5 +1,6 @@
 package io.outboxcdc.relay.publish;
 
+import org.apache.kafka.clients.admin.Admin;
 import org.apache.kafka.clients.producer.Callback;
 import org.apache.kafka.clients.producer.KafkaProducer;
 import org.apache.kafka.clients.producer.ProducerRecord;
@@ -27,14 +28,16 @@ final class StoppingProducer implements AutoCloseable {
     record Outcome(List<ProducerRecord<byte[], byte[]>> accepted, Map<Integer, Exception> refused) {}
 
     private final KafkaProducer<byte[], byte[]> producer;
+    private final RecordSender sender;
     private final Duration sendTimeout;
     private final AtomicReference<@Nullable Exception> failure = new AtomicReference<>();
     private final AtomicBoolean closed = new AtomicBoolean();
 
-    StoppingProducer(ClientSettings settings, String clientId) {
+    StoppingProducer(ClientSettings settings, Admin admin, String clientId) {
         this.sendTimeout = settings.sendTimeout();
         this.producer =
                 new KafkaProducer<>(settings.producer(clientId), new ByteArraySerializer(), new ByteArraySerializer());
+        this.sender = new RecordSender(producer, settings, admin);
     }
 
     /**
@@ -45,10 +48,11 @@ final class StoppingProducer implements AutoCloseable {
     Outcome publish(List<ProducerRecord<byte[], byte[]>> records) {
         ConcurrentLinkedQueue<ProducerRecord<byte[], byte[]>> accepted = new ConcurrentLinkedQueue<>();
         List<Future<RecordMetadata>> sent = new ArrayList<>(records.size());
+        sender.prepare(records);
         try {
             for (int i = 0; i < records.size() && failure.get() == null; i++) {
                 ProducerRecord<byte[], byte[]> record = records.get(i);
-                sent.add(producer.send(record, watch(() -> accepted.add(record))));
+                sent.add(sender.send(record, watch(() -> accepted.add(record))));
             }
         } catch (IllegalStateException | KafkaException e) {
             // Unless a failed write has closed the producer meanwhile, this is the first failure.

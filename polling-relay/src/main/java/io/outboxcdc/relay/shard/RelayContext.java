@@ -63,7 +63,7 @@ public record RelayContext(
         String id = configuration.name() + "-relay-" + (installation.isEmpty() ? "" : installation + "-") + shard;
         String position = configuration.topics().position();
         return transactions.decide()
-                ? new ShardPublisher(configuration.kafka(), id, position)
+                ? new ShardPublisher(configuration.kafka(), admin, id, position)
                 : new AtLeastOncePublisher(configuration.kafka(), admin, id, position);
     }
 

@@ -1,6 +1,7 @@
 package io.outboxcdc.router.internal.connector.delivery;
 
 import io.outboxcdc.router.internal.connector.acks.LossDetector;
+import io.outboxcdc.router.internal.kafka.BatchingSender;
 import org.apache.kafka.clients.producer.Callback;
 import org.apache.kafka.clients.producer.Producer;
 import org.apache.kafka.clients.producer.ProducerRecord;
@@ -115,6 +116,11 @@ final class GuardedProducer {
 
     PendingWrites pending() {
         return pending;
+    }
+
+    /** Whether a quota has slowed the producer within about a minute. */
+    boolean wasThrottled() {
+        return errors.wasThrottled();
     }
 
     BrokerTurns turns() {

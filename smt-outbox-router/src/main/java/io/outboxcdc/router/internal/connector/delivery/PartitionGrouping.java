@@ -1,12 +1,12 @@
 package io.outboxcdc.router.internal.connector.delivery;
 
+import io.outboxcdc.router.internal.kafka.PartitionPosition;
 import io.outboxcdc.router.internal.smt.topic.TopicCatalog;
 import io.outboxcdc.router.internal.smt.topic.TopicLimits;
 import org.apache.kafka.clients.producer.ProducerConfig;
 import org.apache.kafka.clients.producer.ProducerRecord;
 import org.apache.kafka.common.TopicPartition;
 import org.apache.kafka.common.config.AbstractConfig;
-import org.apache.kafka.common.utils.Utils;
 
 import java.util.HashMap;
 import java.util.Map;
@@ -92,14 +92,7 @@ final class PartitionGrouping {
      * key still share one group.
      */
     TopicPartition groupOf(ProducerRecord<byte[], byte[]> record) {
-        return new TopicPartition(record.topic(), positionOf(record) % counts.getOrDefault(record.topic(), 1));
-    }
-
-    /** The record's partition is this number modulo the partition count. */
-    static int positionOf(ProducerRecord<byte[], byte[]> record) {
-        if (record.partition() != null) {
-            return record.partition();
-        }
-        return record.key() == null ? 0 : Utils.toPositive(Utils.murmur2(record.key()));
+        return new TopicPartition(
+                record.topic(), PartitionPosition.of(record) % counts.getOrDefault(record.topic(), 1));
     }
 }

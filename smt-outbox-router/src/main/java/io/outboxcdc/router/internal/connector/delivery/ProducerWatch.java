@@ -3,6 +3,9 @@ package io.outboxcdc.router.internal.connector.delivery;
 import io.outboxcdc.router.internal.connector.DaemonThreads;
 import io.outboxcdc.router.internal.connector.acks.KafkaLogs;
 import io.outboxcdc.router.internal.connector.acks.LossDetector;
+import io.outboxcdc.router.internal.kafka.BatchingSender;
+import io.outboxcdc.router.internal.kafka.KafkaTopicCatalog;
+import io.outboxcdc.router.internal.kafka.SendWindow;
 import io.outboxcdc.router.internal.link.LaterTransforms;
 import org.apache.kafka.clients.admin.Admin;
 import org.apache.kafka.clients.admin.AdminClientConfig;
@@ -49,7 +52,7 @@ final class ProducerWatch {
         config = worker.producerConfig();
         earlyOffsets = worker.earlyOffsets();
         Producer<byte[], byte[]> original = worker.producer();
-        ProducerTuning.liftSendBuffer(original, config);
+        SendBuffer.lift(original, config);
         admin = adminOf(config);
         catalog = new KafkaTopicCatalog(admin, !new LaterTransforms(settings).mayRename());
         // With fewer acks, an acknowledged record can be past the end that Kafka reports.
@@ -72,11 +75,10 @@ final class ProducerWatch {
 
     private BatchingSender senderFor(Producer<byte[], byte[]> original) {
         long heapBytes = Runtime.getRuntime().maxMemory();
-        return new BatchingSender(
-                original,
-                new SendWindow(config.getLong(ProducerConfig.BUFFER_MEMORY_CONFIG), heapBytes, RUNNING::size),
-                new BatchGrowth(catalog, config.getInt(ProducerConfig.MAX_REQUEST_SIZE_CONFIG)),
-                ProducerTuning.ofBatchSize(original, config));
+        SendWindow window =
+                new SendWindow(config.getLong(ProducerConfig.BUFFER_MEMORY_CONFIG), heapBytes, RUNNING::size);
+        boolean chosen = config.originals().containsKey(ProducerConfig.BATCH_SIZE_CONFIG);
+        return new BatchingSender(original, window, catalog, !chosen);
     }
 
     /** The producer's settings reach the same cluster as the same principal. */
@@ -112,7 +114,10 @@ final class ProducerWatch {
                     producer::releaseIfIdle, RELEASE_MILLIS, RELEASE_MILLIS, TimeUnit.MILLISECONDS);
         }
         StallDetector detector = new StallDetector(
-                producer.pending(), topics -> TopicHealth.read(admin, topics), StallDetector.heartbeatTopic(settings));
+                producer.pending(),
+                topics -> TopicHealth.read(admin, topics),
+                producer::wasThrottled,
+                StallDetector.heartbeatTopic(settings));
         long interval = StallDetector.INTERVAL.toMillis();
         watchdog.scheduleWithFixedDelay(
                 () -> detector.check().ifPresent(producer::fail), interval, interval, TimeUnit.MILLISECONDS);

@@ -83,7 +83,7 @@ final class SendErrors {
                                 + " Then restart the task."));
     }
 
-    private boolean wasThrottled() {
+    boolean wasThrottled() {
         return producer.metrics().values().stream()
                 .filter(metric -> metric.metricName().name().equals("produce-throttle-time-max"))
                 .anyMatch(metric -> metric.metricValue() instanceof Double millis && millis > 0);

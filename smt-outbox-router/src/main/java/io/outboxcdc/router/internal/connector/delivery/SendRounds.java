@@ -1,5 +1,6 @@
 package io.outboxcdc.router.internal.connector.delivery;
 
+import io.outboxcdc.router.internal.kafka.PartitionPosition;
 import org.apache.kafka.clients.producer.Producer;
 import org.apache.kafka.clients.producer.ProducerRecord;
 import org.apache.kafka.common.PartitionInfo;
@@ -40,7 +41,7 @@ record SendRounds(Producer<byte[], byte[]> producer, PendingWrites pending) {
                     .add(partition);
         }
         List<TopicPartition> last = Objects.requireNonNullElse(
-                brokers.remove(leader(offset.topic(), PartitionGrouping.positionOf(offset))), List.of());
+                brokers.remove(leader(offset.topic(), PartitionPosition.of(offset))), List.of());
         List<List<TopicPartition>> rounds = new ArrayList<>(brokers.values());
         rounds.add(last);
         return rounds;

@@ -11,6 +11,7 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
 import java.util.TreeMap;
+import java.util.function.BooleanSupplier;
 import java.util.function.Function;
 
 /**
@@ -31,15 +32,22 @@ final class StallDetector {
 
     private final PendingWrites pending;
     private final Function<Set<String>, TopicHealth> kafka;
+    private final BooleanSupplier throttled;
     private final String heartbeatTopic;
     private final Map<String, Integer> missingFor = new TreeMap<>();
     private final Map<String, Integer> unansweredFor = new TreeMap<>();
     private int outageChecks;
+    private long answered;
 
-    StallDetector(PendingWrites pending, Function<Set<String>, TopicHealth> kafka, String heartbeatTopic) {
+    StallDetector(
+            PendingWrites pending,
+            Function<Set<String>, TopicHealth> kafka,
+            BooleanSupplier throttled,
+            String heartbeatTopic) {
         this.heartbeatTopic = heartbeatTopic;
         this.pending = pending;
         this.kafka = kafka;
+        this.throttled = throttled;
     }
 
     /** The topic of Debezium's heartbeats, which carries no events. */
@@ -71,8 +79,8 @@ final class StallDetector {
                             + " Restart the task. If the connector may not create topics, create it first. "
                             + recoveryAdvice(missing)));
         }
-        List<String> unanswered =
-                persisting(unansweredFor, health.available() ? stalled : Set.of(), CHECKS_WHILE_AVAILABLE);
+        boolean excused = takesTurns() || !health.available();
+        List<String> unanswered = persisting(unansweredFor, excused ? Set.of() : stalled, CHECKS_WHILE_AVAILABLE);
         if (!unanswered.isEmpty()) {
             return Optional.of(
                     new DeliveryException(
@@ -83,6 +91,13 @@ final class StallDetector {
                                     + " restart the task. Otherwise check the partition count, min.insync.replicas, max.message.bytes and quotas."));
         }
         return Optional.empty();
+    }
+
+    /** Under a quota, the large batches of other topics can keep a topic waiting for minutes, although the task progresses. */
+    private boolean takesTurns() {
+        long before = answered;
+        answered = pending.answered();
+        return answered > before && throttled.getAsBoolean();
     }
 
     /** A topic that this task has not written may be new, or may have been deleted with the events of an earlier task. */

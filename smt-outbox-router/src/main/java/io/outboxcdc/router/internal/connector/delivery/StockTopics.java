@@ -1,6 +1,7 @@
 package io.outboxcdc.router.internal.connector.delivery;
 
 import io.outboxcdc.router.internal.connector.output.OutageWait;
+import io.outboxcdc.router.internal.kafka.KafkaTopicCatalog;
 import org.apache.kafka.clients.admin.Admin;
 import org.apache.kafka.common.config.AbstractConfig;
 

@@ -1,6 +1,7 @@
 package io.outboxcdc.router.internal.connector.delivery;
 
 import io.outboxcdc.router.internal.connector.output.OutageWait;
+import io.outboxcdc.router.internal.kafka.KafkaTopicCatalog;
 import io.outboxcdc.router.internal.kafka.LetterRetention;
 import io.outboxcdc.router.internal.kafka.TopicCreator;
 import io.outboxcdc.router.internal.smt.topic.TopicLimits;

@@ -1,5 +1,7 @@
 package io.outboxcdc.router.internal.connector.delivery;
 
+import io.outboxcdc.router.internal.kafka.BatchingSender;
+import io.outboxcdc.router.internal.kafka.SendWindow;
 import io.outboxcdc.router.internal.smt.topic.TopicCatalog;
 import io.outboxcdc.router.internal.smt.topic.TopicLimits;
 import org.apache.kafka.clients.producer.Callback;
@@ -84,7 +86,7 @@ class GroupedSendsTest {
     private final List<ProducerRecord<byte[], byte[]>> written = new ArrayList<>();
     private final GuardedProducer guarded = new GuardedProducer(
             kafka,
-            Senders.plain(kafka),
+            new BatchingSender(kafka, SendWindow.unlimited(), TopicCatalog.UNKNOWN, false),
             FailStop.onRequest(kafka),
             new BatchLimit(16_384, catalog),
             new PartitionGrouping(catalog, () -> maxBatches),

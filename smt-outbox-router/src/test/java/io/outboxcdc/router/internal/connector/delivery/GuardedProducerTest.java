@@ -1,5 +1,7 @@
 package io.outboxcdc.router.internal.connector.delivery;
 
+import io.outboxcdc.router.internal.kafka.BatchingSender;
+import io.outboxcdc.router.internal.kafka.SendWindow;
 import io.outboxcdc.router.internal.smt.topic.TopicCatalog;
 import io.outboxcdc.router.internal.smt.topic.TopicLimits;
 import io.outboxcdc.sql.internal.task.TaskCode;
@@ -30,7 +32,7 @@ class GuardedProducerTest {
             new MockProducer<>(false, null, new ByteArraySerializer(), new ByteArraySerializer());
     private final GuardedProducer guarded = new GuardedProducer(
             kafka,
-            Senders.plain(kafka),
+            new BatchingSender(kafka, SendWindow.unlimited(), TopicCatalog.UNKNOWN, false),
             FailStop.atFailedWrite(kafka),
             new BatchLimit(16_384, TopicCatalog.UNKNOWN),
             PartitionGrouping.never(),
@@ -103,7 +105,7 @@ class GuardedProducerTest {
         };
         Producer<byte[], byte[]> transactional = new GuardedProducer(
                         kafka,
-                        Senders.plain(kafka),
+                        new BatchingSender(kafka, SendWindow.unlimited(), TopicCatalog.UNKNOWN, false),
                         FailStop.onRequest(kafka),
                         new BatchLimit(16_384, catalog),
                         PartitionGrouping.never(),
@@ -123,7 +125,7 @@ class GuardedProducerTest {
     void aMethodThatTheGuardDoesNotKnowCannotOvertakeARecord() {
         Producer<byte[], byte[]> transactional = new GuardedProducer(
                         kafka,
-                        Senders.plain(kafka),
+                        new BatchingSender(kafka, SendWindow.unlimited(), TopicCatalog.UNKNOWN, false),
                         FailStop.onRequest(kafka),
                         new BatchLimit(16_384, TopicCatalog.UNKNOWN),
                         PartitionGrouping.never(),

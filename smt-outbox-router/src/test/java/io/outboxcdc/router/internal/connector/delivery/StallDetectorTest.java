@@ -17,7 +17,8 @@ class StallDetectorTest {
 
     private final PendingWrites pending = new PendingWrites();
     private TopicHealth health = new TopicHealth(Set.of(), true);
-    private final StallDetector detector = new StallDetector(pending, topics -> health, "heartbeats");
+    private boolean throttled;
+    private final StallDetector detector = new StallDetector(pending, topics -> health, () -> throttled, "heartbeats");
 
     @Test
     void namesTheMissingTopicAndNotThoseThatWaitWithIt() {
@@ -64,6 +65,23 @@ class StallDetectorTest {
     void theHeartbeatTopicFollowsDebeziumsSettings(String setting, String value, String topic) {
         assertThat(StallDetector.heartbeatTopic(Map.of("topic.prefix", "shop", setting, value)))
                 .isEqualTo(topic);
+    }
+
+    @ParameterizedTest
+    @CsvSource({"true, true, false", "true, false, true", "false, true, true"})
+    void aTopicMayWaitWhileAQuotaLetsOthersThrough(boolean quota, boolean othersProgress, boolean fails) {
+        throttled = quota;
+        pending.start("waiting");
+
+        boolean failed = false;
+        for (int i = 0; i < A_MINUTE; i++) {
+            if (othersProgress) {
+                pending.start("other").finish();
+            }
+            failed |= detector.check().isPresent();
+        }
+
+        assertThat(failed).isEqualTo(fails);
     }
 
     @Test

@@ -8,6 +8,8 @@ import io.outboxcdc.router.internal.connector.acks.Logs;
 import io.outboxcdc.router.internal.connector.acks.LossDetector;
 import io.outboxcdc.router.internal.connector.acks.TopicMarks;
 import io.outboxcdc.router.internal.connector.continuity.KafkaEvidence;
+import io.outboxcdc.router.internal.kafka.BatchingSender;
+import io.outboxcdc.router.internal.kafka.SendWindow;
 import io.outboxcdc.router.internal.smt.topic.TopicCatalog;
 import io.outboxcdc.sql.internal.task.AcksEntry;
 import io.outboxcdc.sql.internal.task.OffsetKey;
@@ -50,7 +52,7 @@ class TransactionAcksTest extends MockProducer<byte[], byte[]> implements Logs {
     private final LossDetector detector = new LossDetector(this);
     private final GuardedProducer guarded = new GuardedProducer(
             this,
-            Senders.plain(this),
+            new BatchingSender(this, SendWindow.unlimited(), TopicCatalog.UNKNOWN, false),
             FailStop.onRequest(this),
             new BatchLimit(16_384, TopicCatalog.UNKNOWN),
             PartitionGrouping.never(),

@@ -1,4 +1,4 @@
-package io.outboxcdc.router.internal.connector.delivery;
+package io.outboxcdc.router.internal.kafka;
 
 import io.outboxcdc.router.internal.smt.topic.TopicCatalog;
 import io.outboxcdc.router.internal.smt.topic.TopicLimits;
@@ -28,7 +28,7 @@ import java.util.concurrent.ExecutionException;
  * Reads topics and their limits from Kafka. When Kafka is unavailable or denies access, the last known values stay in effect and
  * routing continues. For use by one thread.
  */
-final class KafkaTopicCatalog implements TopicCatalog {
+public final class KafkaTopicCatalog implements TopicCatalog {
 
     private static final Logger LOG = LoggerFactory.getLogger(KafkaTopicCatalog.class);
 
@@ -88,7 +88,7 @@ final class KafkaTopicCatalog implements TopicCatalog {
     }
 
     /** Renews the limits in the background when that is due, so that {@link #limits} need not wait. Never blocks. */
-    void refreshAhead() {
+    public void refreshAhead() {
         if (System.nanoTime() - refreshedNanos < REFRESH_INTERVAL.toNanos()) {
             return;
         }
@@ -236,8 +236,8 @@ final class KafkaTopicCatalog implements TopicCatalog {
         } else if (!warned) {
             warned = true;
             LOG.warn(
-                    "Cannot read topic settings, so a row that its topic rejects may fail the task. Check that Kafka is available"
-                            + " and grants Describe and DescribeConfigs on the topics. Cause: {}",
+                    "Cannot read topic settings, so batches stay small, and a row that its topic rejects may fail a connector's task."
+                            + " Check that Kafka is available and grants Describe and DescribeConfigs on the topics. Cause: {}",
                     e.getMessage());
         }
     }

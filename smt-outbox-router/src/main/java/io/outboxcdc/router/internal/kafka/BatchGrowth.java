@@ -1,4 +1,4 @@
-package io.outboxcdc.router.internal.connector.delivery;
+package io.outboxcdc.router.internal.kafka;
 
 import io.outboxcdc.router.internal.smt.topic.TopicCatalog;
 import io.outboxcdc.router.internal.smt.topic.TopicLimits;
@@ -15,7 +15,7 @@ import java.util.stream.Stream;
  * Sizes a partition's next batch by its backlog: the bytes that Kafka has not acknowledged. With one request in flight, a partition
  * gets one batch per round trip. The producer reserves each batch in full, so no fixed size suits both few and many partitions.
  *
- * <p>The task's thread calls {@link #update}. Calls of {@link #backlogOf} and {@link Backlog#add} never overlap.
+ * <p>Only the catalog's thread may call {@link #update}. Calls of {@link #backlogOf} and {@link Backlog#add} never overlap.
  */
 final class BatchGrowth {
 
@@ -104,7 +104,7 @@ final class BatchGrowth {
             return ofOtherTopics;
         }
         boolean spread = record.key() == null && record.partition() == null;
-        int position = spread ? keyless++ : PartitionGrouping.positionOf(record);
+        int position = spread ? keyless++ : PartitionPosition.of(record);
         return topic.partitions.get(Math.floorMod(position, topic.partitions.size()));
     }
 }

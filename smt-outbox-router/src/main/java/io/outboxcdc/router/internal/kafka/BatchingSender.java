@@ -1,5 +1,6 @@
-package io.outboxcdc.router.internal.connector.delivery;
+package io.outboxcdc.router.internal.kafka;
 
+import io.outboxcdc.router.internal.smt.topic.TopicCatalog;
 import org.apache.kafka.clients.producer.Callback;
 import org.apache.kafka.clients.producer.Producer;
 import org.apache.kafka.clients.producer.ProducerRecord;
@@ -7,14 +8,13 @@ import org.apache.kafka.clients.producer.RecordMetadata;
 import org.apache.kafka.common.header.Header;
 import org.jspecify.annotations.Nullable;
 
-import java.util.Optional;
 import java.util.concurrent.Future;
 
 /**
  * Hands records to the real producer, within the {@link SendWindow} and in batches that {@link BatchGrowth} sizes. Calls of
  * {@link #send} never overlap.
  */
-final class BatchingSender {
+public final class BatchingSender {
 
     /** A record's framing in its batch, approximately. */
     private static final int RECORD_OVERHEAD = 16;
@@ -24,32 +24,31 @@ final class BatchingSender {
     private final Producer<byte[], byte[]> producer;
     private final SendWindow window;
     private final BatchGrowth growth;
-    private final @Nullable ProducerTuning tuning;
+    private final @Nullable BatchSizeField batchSize;
 
-    /** {@code tuning} is empty if batches must not grow. */
-    BatchingSender(
-            Producer<byte[], byte[]> producer, SendWindow window, BatchGrowth growth, Optional<ProducerTuning> tuning) {
+    /** @param grows false if the user has chosen a batch size */
+    public BatchingSender(Producer<byte[], byte[]> producer, SendWindow window, TopicCatalog catalog, boolean grows) {
         this.producer = producer;
         this.window = window;
-        this.growth = growth;
-        this.tuning = tuning.orElse(null);
+        batchSize = grows ? BatchSizeField.of(producer).orElse(null) : null;
+        growth = new BatchGrowth(catalog, batchSize == null ? 0 : batchSize.maxRequestBytes());
     }
 
-    /** The task's thread calls it for each record, because only that thread may read a topic's limits. */
-    void prepare(String topic) {
-        if (tuning != null) {
+    /** Call it for each record whose batch may grow, on the catalog's thread. It can wait for Kafka. */
+    public void prepare(String topic) {
+        if (batchSize != null) {
             growth.update(topic);
         }
     }
 
-    Future<RecordMetadata> send(ProducerRecord<byte[], byte[]> record, Callback callback) {
+    public Future<RecordMetadata> send(ProducerRecord<byte[], byte[]> record, Callback callback) {
         int bytes = sizeOf(record);
         int weight = window.enter(bytes);
         BatchGrowth.Backlog backlog = growth.backlogOf(record);
         int batchBytes = backlog.add(bytes);
         try {
-            if (tuning != null) {
-                tuning.raiseBatchSize(batchBytes, bytes);
+            if (batchSize != null) {
+                batchSize.raise(batchBytes, bytes);
             }
             return producer.send(record, (metadata, error) -> {
                 try {
@@ -65,20 +64,21 @@ final class BatchingSender {
             window.leave(weight);
             throw e;
         } finally {
-            if (tuning != null) {
-                tuning.resetBatchSize();
+            if (batchSize != null) {
+                batchSize.reset();
             }
         }
     }
 
     /** Returns when Kafka has answered every record. An older producer's own flush does not wait for the parts of a split batch. */
-    void flush() {
+    public void flush() {
         do {
             producer.flush();
         } while (!window.isEmpty());
     }
 
-    private static int sizeOf(ProducerRecord<byte[], byte[]> record) {
+    /** A record's approximate bytes in a batch without compression. */
+    public static int sizeOf(ProducerRecord<byte[], byte[]> record) {
         int size = RECORD_OVERHEAD + length(record.key()) + length(record.value());
         for (Header header : record.headers()) {
             size += HEADER_OVERHEAD + header.key().length() + length(header.value());

@@ -1,4 +1,4 @@
-package io.outboxcdc.router.internal.connector.delivery;
+package io.outboxcdc.router.internal.kafka;
 
 import org.apache.kafka.common.errors.InterruptException;
 
@@ -9,7 +9,7 @@ import java.util.function.IntSupplier;
  * Limits the records that Kafka has not acknowledged. Connect keeps each one with its change event, which is many times what
  * {@code buffer.memory} counts, so an outage would otherwise exhaust the heap. Thread-safe.
  */
-final class SendWindow {
+public final class SendWindow {
 
     /** The tasks of a worker share this part of the heap. */
     private static final int HEAP_DIVISOR = 6;
@@ -28,11 +28,16 @@ final class SendWindow {
     private final IntSupplier tasks;
     private final Semaphore room;
 
-    SendWindow(long bufferBytes, long heapBytes, IntSupplier tasks) {
+    public SendWindow(long bufferBytes, long heapBytes, IntSupplier tasks) {
         this.tasks = tasks;
         capacity = (int) Math.max(1, Math.min(bufferBytes / BUFFER_DIVISOR, Integer.MAX_VALUE / 2));
         capacityPerHeapByte = (double) capacity * HEAP_DIVISOR / heapBytes;
         room = new Semaphore(capacity);
+    }
+
+    /** For a caller that bounds its records itself. */
+    public static SendWindow unlimited() {
+        return new SendWindow(Long.MAX_VALUE, Long.MAX_VALUE, () -> 1);
     }
 
     /**
