@@ -11,6 +11,7 @@ import io.outboxcdc.health.verdict.StatusObserver;
 import io.outboxcdc.operations.deploy.DeploymentRequest;
 import io.outboxcdc.operations.deploy.Probe;
 import io.outboxcdc.operations.doctor.DoctorReport;
+import io.outboxcdc.operations.doctor.ReceiveBuffer;
 import io.outboxcdc.operations.doctor.TransactionSupport;
 import io.outboxcdc.pipeline.binding.Access;
 import io.outboxcdc.pipeline.binding.ConnectorSearch;
@@ -129,6 +130,10 @@ public final class DoctorCommand extends PipelineCommand {
                 .distinct()
                 .toList()));
         findings.addAll(target.applyAccepted(DoctorReport.unusedSlots(target, reports)));
+        // Speed matters only for a pipeline that works, and an unavailable Kafka must not cost another timeout.
+        if (target.kafka().isPresent() && findings.stream().noneMatch(Finding::blocksDeployment)) {
+            ReceiveBuffer.check(target.kafka().get()).ifPresent(findings::add);
+        }
         for (DoctorReport report : reports) {
             if (probe != null && findings.stream().noneMatch(Finding::blocksDeployment)) {
                 new Probe(report.pipeline(), database.address(), kafka.client(), output::say, output::put)
