@@ -29,7 +29,7 @@ import java.util.stream.IntStream;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
-/** The shipped connectors with more partitions than their producer has batches. */
+/** The shipped connectors with many partitions: more than the producer has batches, if their size is chosen. */
 @Tag("full")
 class ManyPartitionsIT {
 
@@ -38,8 +38,13 @@ class ManyPartitionsIT {
     private static final String PREFIX = "outbox.event.type";
 
     @ParameterizedTest
-    @CsvSource({"enabled, outbox-connector.json", "disabled, outbox-connector-at-least-once.json"})
-    void aBacklogOfMixedSizesArrivesOnceAndInEachPartitionsOrder(String exactlyOnce, String file) throws Exception {
+    @CsvSource({
+        "enabled, outbox-connector.json, 262144",
+        "disabled, outbox-connector-at-least-once.json, 131072",
+        "disabled, outbox-connector-at-least-once.json, ''"
+    })
+    void aBacklogOfMixedSizesArrivesOnceAndInEachPartitionsOrder(String exactlyOnce, String file, String batchSize)
+            throws Exception {
         StackOptions options =
                 TestHome.options().withWorkerSettings(Map.of("exactly.once.source.support", exactlyOnce));
         try (OutboxPipeline pipeline = TestStacks.startWithoutConnector(options);
@@ -62,6 +67,9 @@ class ManyPartitionsIT {
 
             Map<String, String> settings = ConnectorVariant.shipped(file);
             settings.putAll(ConnectorVariant.DEAD_LETTERS);
+            if (!batchSize.isEmpty()) {
+                settings.put("producer.override.batch.size", batchSize);
+            }
             stack.connect().put(OutboxPipeline.CONNECTOR, ConnectorVariant.json(settings));
 
             topics.await("outbox.dead-letter", oversized, Duration.ofMinutes(1));

@@ -1,0 +1,57 @@
+package io.outboxcdc.it.delivery;
+
+import io.outboxcdc.it.fixture.SharedPipeline;
+import io.outboxcdc.it.fixture.TestHome;
+import io.outboxcdc.it.fixture.TestKafka;
+import io.outboxcdc.it.fixture.TestStacks;
+import io.outboxcdc.it.fixture.Topics;
+import io.outboxcdc.stack.LocalStack;
+import io.outboxcdc.stack.OutboxPipeline;
+import org.apache.kafka.clients.admin.NewTopic;
+import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.Test;
+
+import java.util.Map;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+/** Ten connectors with the README's file outlast an outage of Kafka, on an at-least-once worker that exits when its heap is full. */
+@Tag("full")
+class TenTasksIT {
+
+    /** Each task's buffer could take all of these, but the heap cannot. */
+    private static final int BACKLOG = 21_000;
+
+    @Test
+    void fitTheHeapWhileKafkaIsDown() throws Exception {
+        Map<String, String> worker = Map.of("exactly.once.source.support", "disabled");
+        SharedPipeline.stopIdle();
+        try (OutboxPipeline pipeline =
+                        TestStacks.startWithoutConnector(TestHome.options().withWorkerSettings(worker));
+                Topics topics = new Topics(pipeline.stack().bootstrapServers())) {
+            LocalStack stack = pipeline.stack();
+            SharedBacklog backlog = new SharedBacklog(stack, 10);
+            // The shares of queues and producers are fractions of the heap, so a larger heap fits too.
+            assertThat(backlog.workerCommand()).contains("-Xmx320m", "-XX:+ExitOnOutOfMemoryError");
+            TestKafka.of(stack)
+                    .createTopics(ManyPartitions.TOPICS.stream()
+                            .map(topic -> new NewTopic(topic, 1, (short) 1))
+                            .toList());
+            backlog.deploy(GrowingBatchesFaultsIT.settings(stack));
+            // A task that knows its topics sends to them without waiting for Kafka.
+            backlog.write(0, 1_000);
+            backlog.awaitDelivery();
+
+            stack.kafkaProcess().stop();
+            backlog.write(1_000, BACKLOG);
+            backlog.awaitFullQueues();
+            backlog.awaitThreadsIn("SendWindow.enter");
+            stack.kafkaProcess().start();
+            backlog.awaitDelivery();
+
+            assertThat(ManyPartitions.countInOrder(topics, backlog::connectorOf))
+                    .hasSize(10)
+                    .allSatisfy((connector, events) -> assertThat(events).isEqualTo(BACKLOG));
+        }
+    }
+}
