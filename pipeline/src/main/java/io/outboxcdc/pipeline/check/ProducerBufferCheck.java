@@ -34,12 +34,20 @@ final class ProducerBufferCheck {
         if (partitions <= Math.max(1, buffer / batch) * (groups ? TOLERATED_REFILLS : 1)) {
             return;
         }
-        long smaller = Math.max(Math.min(batch, DEFAULT_BATCH_BYTES), Long.highestOneBit(buffer / partitions));
         out.warn(
                 "PRODUCER_BUFFER",
                 "the event topics have " + partitions + " partitions, but buffer.memory=" + buffer + " holds only "
                         + buffer / batch + " batches of batch.size=" + batch + ": a backlog drains slowly",
-                "Set producer.override.batch.size=" + smaller + " and producer.override.buffer.memory="
-                        + Math.max(buffer, smaller * partitions) + ".");
+                fix(pipeline, batch, buffer, partitions));
+    }
+
+    private static String fix(Pipeline pipeline, long batch, long buffer, long partitions) {
+        if (pipeline.usesOutboxConnector()) {
+            return "Leave producer.override.batch.size unset, so that batches grow with the backlog, and set"
+                    + " producer.override.buffer.memory=" + Math.max(buffer, DEFAULT_BATCH_BYTES * partitions) + ".";
+        }
+        long smaller = Math.max(Math.min(batch, DEFAULT_BATCH_BYTES), Long.highestOneBit(buffer / partitions));
+        return "Set producer.override.batch.size=" + smaller + " and producer.override.buffer.memory="
+                + Math.max(buffer, smaller * partitions) + ".";
     }
 }

@@ -188,7 +188,7 @@ record TopicChecks(Pipeline pipeline, String name, Topic topic, boolean exists, 
                     set("max.message.bytes=" + needed) + lower);
         }
         if (carriesRows && pipeline.settings().number(batch).orElse(0L) > limit) {
-            out.warn(batch, found + ": it rejects full batches", "Lower " + batch + " to " + limit + ".");
+            out.warn(batch, found + ": it rejects full batches", "Remove " + batch + ", or lower it to " + limit + ".");
         }
     }
 

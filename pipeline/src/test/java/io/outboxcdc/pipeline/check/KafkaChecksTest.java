@@ -174,7 +174,8 @@ class KafkaChecksTest {
     void newTopicsInheritTheBrokersLimitUnlessConnectOverridesIt() {
         broker.put("message.max.bytes", "65536");
 
-        assertThat(findings())
+        assertThat(findings()).extracting(Finding::code).containsOnly("TOPIC_MAX_MESSAGE_BYTES");
+        assertThat(findings("producer.override.batch.size=262144"))
                 .extracting(Finding::code)
                 .containsOnly("TOPIC_MAX_MESSAGE_BYTES", "producer.override.batch.size");
         assertThat(findings("topic.creation.default.max.message.bytes=2000000")).isEmpty();
@@ -292,12 +293,12 @@ class KafkaChecksTest {
     @ParameterizedTest
     @CsvSource({
         "30, connector.class=PostgresConnector, false",
-        "600, connector.class=PostgresConnector, true",
-        "600, errors.tolerance=all, true",
-        "600, producer.override.partitioner.class=Custom, true",
-        "1200, tasks.max=1, false",
+        "2400, connector.class=PostgresConnector, true",
+        "2400, errors.tolerance=all, true",
+        "2400, producer.override.partitioner.class=Custom, true",
+        "9000, tasks.max=1, false",
         "2400, producer.override.batch.size=1000000, true",
-        "9000, tasks.max=1, true"
+        "30000, tasks.max=1, true"
     })
     void warnsOfAProducerBufferThatIsTooSmallForThePartitionsUntilItsAdviceIsFollowed(
             int partitions, String change, boolean warns) {
@@ -315,7 +316,8 @@ class KafkaChecksTest {
                 .matcher(found.toString())
                 .results()
                 .map(MatchResult::group);
-        assertThat(findings(Stream.concat(Stream.of(change), advice).toArray(String[]::new)))
+        Stream<String> kept = Stream.of(change).filter(setting -> !setting.contains("batch.size"));
+        assertThat(findings(Stream.concat(kept, advice).toArray(String[]::new)))
                 .extracting(Finding::code)
                 .doesNotContain("PRODUCER_BUFFER");
     }
