@@ -9,6 +9,7 @@ import org.junit.jupiter.params.provider.CsvSource;
 import java.io.IOException;
 import java.net.InetAddress;
 import java.net.ServerSocket;
+import java.time.Duration;
 import java.util.Map;
 
 import static org.assertj.core.api.Assertions.assertThat;
@@ -35,6 +36,9 @@ class BatchSizeFieldTest {
 
             field.reset();
             assertThat(ConnectField.BATCH_SIZE.of(accumulator)).isEqualTo(16_384);
+
+            // A graceful close would wait for the broker.
+            producer.close(Duration.ZERO);
         }
     }
 }
