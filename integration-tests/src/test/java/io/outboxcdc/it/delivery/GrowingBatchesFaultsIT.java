@@ -13,6 +13,7 @@ import io.outboxcdc.it.fixture.TestKafka;
 import io.outboxcdc.it.fixture.TestStacks;
 import io.outboxcdc.it.fixture.Topics;
 import io.outboxcdc.pipeline.connect.ReportedState;
+import io.outboxcdc.stack.DelayingProxy;
 import io.outboxcdc.stack.LocalStack;
 import io.outboxcdc.stack.OutboxPipeline;
 import io.outboxcdc.stack.StackOptions;
@@ -75,6 +76,8 @@ class GrowingBatchesFaultsIT {
     private static final int DEFAULT_BATCH = 16_384;
     private static final Map<String, String> LIMITED = Map.of("max.message.bytes", String.valueOf(LIMIT));
 
+    private static final DelayingProxy PROXY = new DelayingProxy();
+
     private static WorkerInstallation installation;
     private static OutboxPipeline pipeline;
     private static LocalStack stack;
@@ -103,8 +106,10 @@ class GrowingBatchesFaultsIT {
                         PlainLoginModule.class.getName()
                                 + " required username=controller password=test user_controller=test;");
         SharedPipeline.stopIdle();
-        pipeline = TestStacks.startWithoutConnector(
-                StackOptions.of(home).withSize(new StackSize(2, 1)).withProxy().withBrokerSettings(acls, Map.of()));
+        pipeline = TestStacks.startWithoutConnector(StackOptions.of(home)
+                .withSize(new StackSize(2, 1))
+                .withDetour(port -> "127.0.0.1:" + PROXY.forward(port))
+                .withBrokerSettings(acls, Map.of()));
         stack = pipeline.stack();
         kafka = TestKafka.of(stack);
     }
@@ -123,12 +128,12 @@ class GrowingBatchesFaultsIT {
         assertThat(ConnectCalls.plugins(stack.connect()))
                 .anyMatch(plugin -> plugin.version().equals(version));
         logged = Files.readString(stack.connectProcess().log()).length();
-        stack.proxy().setRoundTrip(Duration.ofMillis(30));
+        PROXY.setRoundTrip(Duration.ofMillis(30));
     }
 
     @AfterEach
     void reset() throws Exception {
-        stack.proxy().setRoundTrip(Duration.ZERO);
+        PROXY.setRoundTrip(Duration.ZERO);
         try (Admin admin = kafka.admin()) {
             admin.deleteAcls(List.of(AclBindingFilter.ANY)).all().get();
         }
@@ -141,6 +146,7 @@ class GrowingBatchesFaultsIT {
         if (pipeline != null) {
             pipeline.close();
         }
+        PROXY.close();
     }
 
     @Test
@@ -149,14 +155,14 @@ class GrowingBatchesFaultsIT {
             deploy(Map.of());
             awaitBatchAbove(LIMIT);
 
-            stack.proxy().setRoundTrip(Duration.ofMillis(300));
+            PROXY.setRoundTrip(Duration.ofMillis(300));
             await().atMost(SOON).until(() -> {
                 events.write(1_000);
                 moveLeaders();
                 return log().contains("NOT_LEADER_OR_FOLLOWER");
             });
             moveLeaders();
-            stack.proxy().setRoundTrip(Duration.ZERO);
+            PROXY.setRoundTrip(Duration.ZERO);
 
             events.awaitAll();
             assertUndisturbed();
@@ -200,13 +206,13 @@ class GrowingBatchesFaultsIT {
     @Test
     void grownBatchesAreSplitWhenTheLimitIsLowered() throws Exception {
         try (SequencedEvents events = backlog(Map.of(), BACKLOG)) {
-            stack.proxy().setRoundTrip(Duration.ofMillis(200));
+            PROXY.setRoundTrip(Duration.ofMillis(200));
             deploy(Map.of());
             awaitBatchAbove(LIMIT);
 
             kafka.configure(TOPIC, "max.message.bytes", String.valueOf(LIMIT));
             await().atMost(SOON).until(() -> log().contains(SPLIT));
-            stack.proxy().setRoundTrip(Duration.ofMillis(5));
+            PROXY.setRoundTrip(Duration.ofMillis(5));
 
             events.assertAllArriveOnce();
             assertUndisturbed();

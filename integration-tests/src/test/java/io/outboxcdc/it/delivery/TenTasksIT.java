@@ -37,16 +37,22 @@ class TenTasksIT {
                     .createTopics(ManyPartitions.TOPICS.stream()
                             .map(topic -> new NewTopic(topic, 1, (short) 1))
                             .toList());
-            backlog.deploy(GrowingBatchesFaultsIT.settings(stack));
+            Map<String, String> file = GrowingBatchesFaultsIT.settings(stack);
+            // A request that times out is then retried without duplicates, which the count would reject.
+            file.put("producer.override.enable.idempotence", "true");
+            backlog.deploy(file);
             // A task that knows its topics sends to them without waiting for Kafka.
             backlog.write(0, 1_000);
             backlog.awaitDelivery();
 
-            stack.kafkaProcess().stop();
-            backlog.write(1_000, BACKLOG);
-            backlog.awaitFullQueues();
-            backlog.awaitThreadsIn("SendWindow.enter");
-            stack.kafkaProcess().start();
+            // A hung broker is the worst case. After a stopped one, sends soon wait for metadata and take no memory.
+            stack.kafkaProcess().freeze();
+            try {
+                backlog.write(1_000, BACKLOG);
+                backlog.awaitThreadsIn("BatchingSender.send(");
+            } finally {
+                stack.kafkaProcess().thaw();
+            }
             backlog.awaitDelivery();
 
             assertThat(ManyPartitions.countInOrder(topics, backlog::connectorOf))
