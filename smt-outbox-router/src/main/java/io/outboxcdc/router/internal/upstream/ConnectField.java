@@ -23,6 +23,8 @@ public enum ConnectField implements PrivateField {
     SENDER("clients.producer.KafkaProducer", "sender"),
     NETWORK_CLIENT("clients.producer.internals.Sender", "client"),
     SEND_BUFFER("clients.NetworkClient", "socketSendBuffer"),
+    // A producer has no method that asks for the metadata of several topics at once.
+    PRODUCER_METADATA("clients.producer.KafkaProducer", "metadata"),
 
     // With exactly-once, the offset store writes through its own reference to that producer.
     OFFSET_STORE("connect.runtime.AbstractWorkerSourceTask", "offsetStore"),

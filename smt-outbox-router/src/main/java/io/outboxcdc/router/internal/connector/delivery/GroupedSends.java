@@ -15,6 +15,7 @@ import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.Future;
 import java.util.function.BiFunction;
+import java.util.function.Consumer;
 
 /**
  * Collects the records of a poll where {@link PartitionGrouping} or {@link BrokerTurns} calls for it, and sends them partition by
@@ -36,6 +37,7 @@ final class GroupedSends {
     private final PartitionGrouping grouping;
     private final BiFunction<ProducerRecord<byte[], byte[]>, Callback, Future<RecordMetadata>> producer;
     private final Map<TopicPartition, List<Send>> groups = new LinkedHashMap<>();
+    private final Consumer<List<String>> requestMetadata;
     private final BrokerTurns turns;
     private final Optional<SendRounds> rounds;
     private long recordsSinceOffset;
@@ -48,11 +50,13 @@ final class GroupedSends {
             PartitionGrouping grouping,
             BrokerTurns turns,
             Optional<SendRounds> rounds,
+            Consumer<List<String>> requestMetadata,
             BiFunction<ProducerRecord<byte[], byte[]>, Callback, Future<RecordMetadata>> producer) {
         this.grouping = grouping;
         this.producer = producer;
         this.turns = turns;
         this.rounds = rounds;
+        this.requestMetadata = requestMetadata;
     }
 
     synchronized Future<RecordMetadata> send(ProducerRecord<byte[], byte[]> record, Callback callback) {
@@ -61,7 +65,7 @@ final class GroupedSends {
             release();
         }
         recordsSinceOffset++;
-        if (!grouping.isNeeded() && !takesTurns()) {
+        if (!grouping.isNeeded() && !grouping.hasNewTopics() && !takesTurns()) {
             release();
             return producer.apply(record, callback);
         }
@@ -115,6 +119,9 @@ final class GroupedSends {
             return;
         }
         try {
+            if (grouping.hasNewTopics()) {
+                requestMetadata.accept(grouping.takeNewTopics());
+            }
             List<TopicPartition> partitions = List.copyOf(groups.keySet());
             boolean inTurns = inTurnsBefore.isPresent() && partitions.size() <= grouping.maxBatches();
             List<List<TopicPartition>> plan = inTurns

@@ -80,7 +80,8 @@ final class GuardedProducer {
         errors = new SendErrors(producer, transactional);
         acks = transactional ? losses.map(detector -> new TransactionAcks(detector, grouping)) : Optional.empty();
         Optional<SendRounds> rounds = transactional ? Optional.of(new SendRounds(producer, pending)) : Optional.empty();
-        grouped = new GroupedSends(grouping, turns, rounds, this::dispatch);
+        grouped = new GroupedSends(
+                grouping, turns, rounds, topics -> MetadataRequests.add(producer, topics), this::dispatch);
     }
 
     /** A dynamic proxy, because the methods of {@link Producer} differ between Kafka versions. */

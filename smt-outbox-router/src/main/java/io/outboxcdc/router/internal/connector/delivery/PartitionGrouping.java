@@ -8,7 +8,9 @@ import org.apache.kafka.clients.producer.ProducerRecord;
 import org.apache.kafka.common.TopicPartition;
 import org.apache.kafka.common.config.AbstractConfig;
 
+import java.util.ArrayList;
 import java.util.HashMap;
+import java.util.List;
 import java.util.Map;
 import java.util.function.IntSupplier;
 import java.util.function.LongSupplier;
@@ -16,7 +18,7 @@ import java.util.function.LongSupplier;
 /**
  * Decides when records are sent partition by partition. The producer reserves a whole {@code batch.size} of its {@code buffer.memory}
  * for each partition with an unsent record. Records in WAL order exhaust the buffer with nearly empty batches once there are more
- * partitions than that allows. For use by the task's thread.
+ * partitions than that allows. It also collects a poll with new topics, whose metadata then takes one request. For use by the task's thread.
  */
 final class PartitionGrouping {
 
@@ -27,11 +29,15 @@ final class PartitionGrouping {
     private static final int COMPRESSOR_BYTES = 128 << 10;
 
     private static final int MIN_BATCHES = 32;
+    /** Up to this many topics, their separate metadata requests do not matter. */
+    private static final int FEW_TOPICS = 4;
+
     private static final long NEVER = Long.MAX_VALUE;
 
     private final TopicCatalog catalog;
     private final LongSupplier maxBatches;
     private final Map<String, Integer> counts = new HashMap<>();
+    private final List<String> newTopics = new ArrayList<>();
     private long partitions;
 
     PartitionGrouping(TopicCatalog catalog, LongSupplier maxBatches) {
@@ -70,7 +76,21 @@ final class PartitionGrouping {
         }
         counts.put(topic, count);
         partitions += count - known;
+        if (known == 0 && counts.size() > FEW_TOPICS && isAllowed()) {
+            newTopics.add(topic);
+        }
         return known != 0;
+    }
+
+    boolean hasNewTopics() {
+        return !newTopics.isEmpty();
+    }
+
+    /** The topics that got their first record since the last call. */
+    List<String> takeNewTopics() {
+        List<String> taken = List.copyOf(newTopics);
+        newTopics.clear();
+        return taken;
     }
 
     boolean isAllowed() {

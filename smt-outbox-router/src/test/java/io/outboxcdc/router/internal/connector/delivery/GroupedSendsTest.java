@@ -137,6 +137,24 @@ class GroupedSendsTest {
     }
 
     @Test
+    void theNewTopicsOfAPollShareAMetadataRequestAndTheNextPollIsNotCollected() {
+        GroupedSends sends = new GroupedSends(
+                new PartitionGrouping(catalog, () -> 1000),
+                new BrokerTurns(),
+                Optional.empty(),
+                topics -> calls.add(topics.toString()),
+                kafka::send);
+
+        for (char topic : "abcdefae".toCharArray()) {
+            sends.send(new ProducerRecord<>(String.valueOf(topic), new byte[1], new byte[1]), (metadata, error) -> {});
+        }
+        sends.release();
+        sends.send(new ProducerRecord<>("f", new byte[1], new byte[1]), (metadata, error) -> {});
+
+        assertThat(calls).containsExactly("a", "b", "c", "d", "[e, f]", "e", "e", "f", "a", "f");
+    }
+
+    @Test
     void aTaskThatStopsPollingLeavesNothingUnsent() {
         send("events", 1, 1);
 
