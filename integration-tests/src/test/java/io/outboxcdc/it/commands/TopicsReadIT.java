@@ -95,7 +95,8 @@ class TopicsReadIT extends OperatedPipeline {
         assertThat(FETCHED).containsExactlyInAnyOrder("outbox.event.own", LETTERS);
 
         send("outbox.event.own", id, "another key", Map.of());
-        assertThat(plan(0, id, "--set-null headers").path("already_delivered").asInt()).isOne();
+        assertThat(plan(0, id, "--set-null headers").path("already_delivered").asInt())
+                .isOne();
     }
 
     @Test
@@ -103,7 +104,10 @@ class TopicsReadIT extends OperatedPipeline {
         UUID id = deadLetter("moved", "b");
         send(OTHER, id, "b", Map.of());
 
-        assertThat(plan(0, id, "--set aggregate_type=fixed").path("already_delivered").asInt()).isOne();
+        assertThat(plan(0, id, "--set aggregate_type=fixed")
+                        .path("already_delivered")
+                        .asInt())
+                .isOne();
         outbox.execute("DELETE FROM outbox WHERE id = '" + id + "'");
         assertThat(plan(0, id, "--rebuild").path("already_delivered").asInt()).isOne();
     }
@@ -114,7 +118,8 @@ class TopicsReadIT extends OperatedPipeline {
         UUID id = deadLetter("rerouted", "c");
         UUID replayed = UUID.randomUUID();
         send("outbox.event.rerouted", replayed, "c", Map.of(HeaderText.REPLAY, "again"));
-        assertThat(plan(3, id, "--set-null headers").at("/blocked/OUT_OF_ORDER").asInt()).isOne();
+        assertThat(plan(3, id, "--set-null headers").at("/blocked/OUT_OF_ORDER").asInt())
+                .isOne();
 
         send(OTHER, replayed, "c", Map.of());
         assertThat(plan(0, id, "--set-null headers").path("planned").asInt()).isOne();

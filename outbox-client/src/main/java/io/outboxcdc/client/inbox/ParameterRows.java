@@ -16,7 +16,8 @@ final class ParameterRows<T> {
 
     ParameterRows(List<T> rows) {
         this.rows = rows;
-        this.columns = rows.size() == 1 ? new StringJoiner(", ", "(VALUES (", "))") : new StringJoiner(", ", "unnest(", ")");
+        this.columns =
+                rows.size() == 1 ? new StringJoiner(", ", "(VALUES (", "))") : new StringJoiner(", ", "unnest(", ")");
     }
 
     /** Adds a column of an SQL type. Its values are sent as text. */
