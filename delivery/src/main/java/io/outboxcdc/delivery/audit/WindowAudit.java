@@ -8,20 +8,31 @@ import io.outboxcdc.delivery.rule.Search;
 import io.outboxcdc.delivery.topic.TopicLog;
 import io.outboxcdc.delivery.verify.Absences;
 import io.outboxcdc.delivery.verify.VerifyOptions;
+import io.outboxcdc.pipeline.kafka.TopicScanner.Range;
 import io.outboxcdc.pipeline.model.Destination;
 
 import java.sql.SQLException;
 import java.util.HashSet;
 import java.util.Optional;
 import java.util.Set;
+import java.util.function.ToLongFunction;
 
 /**
  * Compares the rows of one window with Kafka, and stores the findings together with a new checkpoint.
  *
  * <p>A <em>window</em> has the rows of the transactions since the previous checkpoint, all of which the slots have confirmed.
  * Usually it omits the rows with a backdated creation time, and its checkpoint is then incomplete. A <em>sweep</em> is a window that
- * adds those rows, back to the last complete checkpoint. Each checkpoint has two sets of Kafka offsets: the records of later
- * transactions follow its {@code starts}, and the records that it has verified precede its {@code ends}.
+ * adds those rows, back to the last complete checkpoint. {@link Window#beforeAllRows} is that checkpoint for a sweep, and otherwise
+ * the previous one. Each checkpoint has two sets of Kafka offsets: the records of later transactions follow its {@code starts}, and
+ * the records that it has verified precede its {@code ends}.
+ *
+ * <p>While a row has no record, the search widens, and the last search decides the findings:
+ *
+ * <ol>
+ *   <li>{@code WINDOW} reads Kafka from the previous checkpoint.
+ *   <li>{@code SWEEP}, only if the window adds backdated rows, reads from the last complete checkpoint.
+ *   <li>{@code EXHAUSTIVE} reads the absent rows' topics from before those rows were created. Only it can report an absence.
+ * </ol>
  *
  * <p>Only the thread that owns the store's connection calls it, once.
  *
@@ -45,21 +56,23 @@ record WindowAudit(
     boolean run() throws SQLException, InterruptedException {
         findings().assignReleased(window);
         WindowRows rows = new WindowRows(store, scope, window, loss, routedSince);
+        // A partition that has lost records is read from the last complete checkpoint at which it is intact.
         LogPositions starts = store.starts(window.previous()).rewind(loss.lost(), loss.starts());
         SearchDepth depth = SearchDepth.WINDOW;
         Search offsets = Search.from(starts::next);
         while (true) {
             Result result;
             try (WindowSearch search = new WindowSearch(this, depth, offsets)) {
-                result = search.compare(rows).orElse(null);
-                if (result == null) {
-                    return false;
+                Optional<Result> compared = search.compare(rows);
+                if (compared.isEmpty()) {
+                    return false; // Kafka has lost more verified records
                 }
-                Optional<SearchDepth> next = depth.next(result.hasAbsentRows(), window.addsBackdatedRows());
-                if (next.isEmpty()) {
+                result = compared.get();
+                Optional<SearchDepth> wider = depth.next(result.hasAbsentRows(), window.addsBackdatedRows());
+                if (wider.isEmpty()) {
                     return save(search, result, result.duplicated() > 0 && duplicatesAreFindings(depth));
                 }
-                depth = next.get();
+                depth = wider.get();
             }
             offsets = depth == SearchDepth.SWEEP
                     ? Search.from(store.starts(window.lastComplete())::next)
@@ -82,19 +95,22 @@ record WindowAudit(
         Optional<Checkpoint> old = scope.hasServerTimes() ? window.beforeCreation(absent.oldest()) : Optional.empty();
         LogPositions beforeCreation = withoutTruncated(old.isPresent() ? store.starts(old.get()) : LogPositions.NONE);
         LogPositions beforeWindow = withoutTruncated(store.starts(window.beforeAllRows()));
-        return new Search(
+        ToLongFunction<Range> firstOffsetToRead =
                 range -> Destination.matches(topics, range.partition().topic())
                         ? beforeCreation.afterLastRecord(range)
-                        : beforeWindow.afterLastRecord(range),
-                window.previous().time(),
-                starts::next);
+                        : beforeWindow.afterLastRecord(range);
+        // The records of rows that were created after the previous checkpoint are still expected after its offsets.
+        return new Search(
+                firstOffsetToRead,
+                /* checkpointTime= */ window.previous().time(),
+                /* checkpointOffset= */ starts::next);
     }
 
     /** A truncated partition is read from its start, because other records have taken the offsets of an older checkpoint. */
     private LogPositions withoutTruncated(LogPositions positions) throws SQLException, InterruptedException {
         LogPositions lost = positions.lostIn(
                 log, log.ranges(options.topics(), positions.readTopics()::contains), options.topics(), Set.of());
-        return positions.rewind(lost, LogPositions.NONE);
+        return positions.rewind(lost, /* earlier= */ LogPositions.NONE); // drops the positions of those partitions
     }
 
     /** Stores the findings and the checkpoint in one transaction, unless another monitor was first. */

@@ -23,12 +23,27 @@ import java.util.Optional;
 import static io.outboxcdc.sql.internal.task.store.SupportingTable.PARTITION;
 
 /**
- * Selects the rows that a {@link WindowAudit} compares. They are in three disjoint groups: the window's own rows, older rows of
- * released events, and other older rows whose records Kafka may have lost. A <em>released</em> event was held when its own window
- * was compared. A release does not change its row, so the event is assigned to a later window. Its entry outlasts that window, in
- * case Kafka loses its records. This class writes nothing, and only the thread that owns the store's connection calls it.
+ * Selects the rows that a {@link WindowAudit} compares with Kafka, in three disjoint groups:
+ *
+ * <ol>
+ *   <li>The <em>window's</em> own rows: those of the transactions since the previous checkpoint. A <em>sweep</em> is a window that
+ *       also has the backdated rows which earlier windows skipped.
+ *   <li>Older rows of <em>released</em> events. Such an event waited for a dead letter when its own window was compared, so the audit
+ *       stored a finding with the state {@code held}. A release does not change the row, so {@link AuditFindings#assignReleased}
+ *       assigns the event to a later window by setting the finding's {@code released_xid}. The state remains {@code held}, and the
+ *       finding outlasts that window, in case Kafka loses the record.
+ *   <li>Other older rows whose records or dead letters Kafka may have lost.
+ * </ol>
+ *
+ * <p>It writes nothing, and only the thread that owns the store's connection calls it.
+ *
+ * @param loss the records that Kafka has lost after the audit had read them; usually empty
+ * @param routedSince the first transaction to which the connector's current routing is known to apply
  */
 record WindowRows(AuditStore store, AuditScope scope, Window window, LogLoss loss, long routedSince) {
+
+    /** SQL for the number of a row's replays. */
+    private static final String NO_REPLAYS = "0";
 
     private static final String DETACHED = """
             SELECT name FROM %s, format('%%I.%%I', ?, partition_name) AS name
@@ -54,41 +69,53 @@ record WindowRows(AuditStore store, AuditScope scope, Window window, LogLoss los
             Map<Fact, String> facts = evidence.about(AuditEvidence.Row.of(table));
             table.rowFilter().ifPresent(filter -> facts.put(Fact.EXCLUDED, filter.excludes()));
             String replays = ReplayCount.ofRepaired(connection, table, Transactions.since("xmin", firstXid));
-            String own = window.rows(table);
-            groups.add(new Group(new Rows(table, own, facts, replays, Optional.empty()), /* counted= */ false));
-            // A sweep's own rows include some of earlier transactions.
-            String older = window.earlierTransactions() + " AND (" + own + ") IS NOT TRUE";
-            released(table, older).forEach(rows -> groups.add(new Group(rows, /* counted= */ false)));
+            String inWindow = window.rows(table);
+            // A sweep has rows of earlier transactions too, which must not be selected twice.
+            String isOlder = window.earlierTransactions() + " AND (" + inWindow + ") IS NOT TRUE";
+
+            Rows ownRows = new Rows(table, inWindow, facts, replays, Optional.empty());
+            groups.add(new Group(ownRows, /* counted= */ false));
+            for (Rows releasedRows : releasedRows(table, isOlder)) {
+                groups.add(new Group(releasedRows, /* counted= */ false));
+            }
             if (!loss.isEmpty()) {
-                String lost = facts.get(Fact.LOST_BY_KAFKA) + " OR " + facts.getOrDefault(Fact.LETTERS_LOST, "false");
-                String released = store.findings().lists(table.idText(), assigned());
-                String affected = "(" + lost + ") AND " + older + " AND NOT " + released;
-                groups.add(new Group(new Rows(table, affected, facts, replays, Optional.empty()), /* counted= */ true));
+                Rows lostRows = new Rows(table, mayBeLost(table, facts, isOlder), facts, replays, Optional.empty());
+                groups.add(new Group(lostRows, /* counted= */ true));
             }
         }
         return groups;
     }
 
-    /** The rows of the assigned events. Those that are still in the outbox itself must meet a condition. */
-    private List<Rows> released(MappedTable outbox, String condition) throws SQLException {
-        if (!store.findings().has(store.connection(), assigned())) {
+    /** The SQL condition for the third group. {@code facts} has an SQL condition for each fact that can hold for a row. */
+    private String mayBeLost(MappedTable table, Map<Fact, String> facts, String isOlder) {
+        String recordLost = facts.get(Fact.LOST_BY_KAFKA);
+        // Kafka has lost dead letters that the audit had read, and this row may have had one of them.
+        String deadLetterLost = facts.getOrDefault(Fact.LETTERS_LOST, "false");
+        String isReleased = store.findings().lists(table.idText(), releasedInWindow()); // its id has such a finding
+        return "(" + recordLost + " OR " + deadLetterLost + ") AND " + isOlder + " AND NOT " + isReleased;
+    }
+
+    /** The second group: the released events' older rows in the outbox, and their rows in its detached partitions. */
+    private List<Rows> releasedRows(MappedTable outbox, String isOlder) throws SQLException {
+        if (!store.findings().has(store.connection(), releasedInWindow())) {
             return List.of();
         }
-        String isAssigned = outbox.idAmong(store.findings().ids(assigned()));
-        Map<Fact, String> facts =
-                Map.of(Fact.REROUTED, Boolean.toString(window.previous().xid() < routedSince));
-        // They were published in this window, however old they are.
-        Optional<Instant> time = Optional.of(window.previous().time().plusMillis(1));
+        String isReleased = outbox.idAmong(store.findings().ids(releasedInWindow()));
+        boolean routingMayHaveChanged = window.previous().xid() < routedSince;
+        Map<Fact, String> facts = Map.of(Fact.REROUTED, Boolean.toString(routingMayHaveChanged));
+        // Replaces the rows' creation time: however old they are, they were published after the previous checkpoint.
+        Optional<Instant> publishedAt = Optional.of(window.previous().time().plusMillis(1));
         List<Rows> rows = new ArrayList<>();
-        rows.add(new Rows(outbox, isAssigned + " AND " + condition, facts, "0", time));
+        rows.add(new Rows(outbox, isReleased + " AND " + isOlder, facts, NO_REPLAYS, publishedAt));
         for (String name : detachedPartitions(outbox)) {
             MappedTable partition = new MappedTable(outbox.id(), name, outbox.router(), outbox.columns());
-            rows.add(new Rows(partition, isAssigned, facts, "0", time));
+            rows.add(new Rows(partition, isReleased, facts, NO_REPLAYS, publishedAt));
         }
         return rows;
     }
 
-    private String assigned() {
+    /** The SQL condition on a finding that its event was released, and assigned to this window. */
+    private String releasedInWindow() {
         return window.isEmpty()
                 ? "false"
                 : "state = 'held' AND released_xid >= " + window.previous().xid();

@@ -16,6 +16,7 @@ import io.outboxcdc.pipeline.connect.reader.ConnectorOffsets;
 import io.outboxcdc.pipeline.model.Pipeline;
 import io.outboxcdc.pipeline.operation.OperationException;
 import io.outboxcdc.pipeline.operation.PostgresOnly;
+import io.outboxcdc.sql.internal.task.ConnectorOffset;
 import io.outboxcdc.sql.internal.task.ListPosition;
 import io.outboxcdc.sql.internal.task.OffsetKey;
 import io.outboxcdc.sql.internal.task.ServerIdentity;
@@ -34,8 +35,10 @@ import java.util.function.Supplier;
 
 /**
  * A client of Kafka Connect's REST API for the connector that reads a slot. A recovery uses it to read the connector's state,
- * settings and offset, and to replace the offset. Two checks keep it from changing another pipeline's connector: the {@link #veto}
- * of its worker, and the {@link ChangeGuard}.
+ * settings and offset, and to replace the offset.
+ *
+ * <p>{@link #disableSnapshot} and {@link #replaceOffsets} do not check whose connector they change. The caller must first rule out
+ * another pipeline's connector, with {@link #veto} and {@link ChangeGuard#requireChangeAllowed}.
  *
  * @param newReader creates a reader for the full report of {@link #read}
  * @param demand how firmly the worker must confirm that the connector reads the slot's server, before its offset is changed
@@ -83,10 +86,14 @@ public record SlotConnector(
 
     /** Whether the task that stored the offset fails if the slot has passed that offset, instead of skipping the events between. */
     boolean stopsAtGaps() {
+        // Unlike offset(), this falls back on another prefix's offset: topic.prefix can refer to a config provider.
         Map<String, Object> offset = new ConnectorOffsets(client.offsets(name))
                 .current(pipeline().topicPrefix().orElse(""))
                 .orElse(Map.of());
-        return OffsetKey.SYSTEM_ID.isIn(offset) && !OffsetKey.SLOT_MAY_LEAD.isIn(offset);
+        // A task without the gap check, such as stock Debezium's, stores no system identifier.
+        boolean checksForGaps = OffsetKey.SYSTEM_ID.isIn(offset);
+        boolean settingsAllowGaps = OffsetKey.SLOT_MAY_LEAD.isIn(offset);
+        return checksForGaps && !settingsAllowGaps;
     }
 
     /** What the worker finds wrong with the settings that a recovery leaves behind. It also tries the connector's login. */
@@ -116,7 +123,7 @@ public record SlotConnector(
         if (Pipeline.of(settings).takesSnapshot()) {
             settings.put("snapshot.mode", "no_data");
         }
-        // The connector runs with these already, and their refusal must not block its recovery.
+        // Accept the unsafe settings that the connector already has. Otherwise validation would block its recovery.
         return UnsafeSetting.accepting(settings, settings.keySet());
     }
 
@@ -125,7 +132,7 @@ public record SlotConnector(
         return ListPosition.of(offset());
     }
 
-    /** The stored offset, with the keys that this plugin adds to Debezium's; empty if there is none. */
+    /** The offset stored under the connector's {@code topic.prefix}, with this plugin's keys; empty if there is none. */
     Map<String, Object> offset() {
         String prefix = pipeline().topicPrefix().orElse("");
         return new ConnectorOffsets(client.offsets(name)).of(prefix).orElse(Map.of());
@@ -149,7 +156,8 @@ public record SlotConnector(
     public ConnectorFacts read() {
         ConnectorFacts found = ReportedState.readSettled(this::facts, ConnectorFacts::reported);
         PostgresOnly.require(Pipeline.of(found.config()));
-        return found.withOffset(Reading.known(found.knownOffset()));
+        Optional<ConnectorOffset> offset = found.knownOffset(); // throws if unreadable, which differs from absent
+        return found.withOffset(Reading.known(offset));
     }
 
     private ConnectorFacts facts() {

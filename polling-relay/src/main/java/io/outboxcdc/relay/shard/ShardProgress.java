@@ -25,6 +25,7 @@ import java.util.OptionalLong;
  * </ol>
  *
  * <p>After a crash between the last two, {@link #recover} completes the batch from Kafka's note, so that it is not published twice.
+ * A <em>fenced</em> transaction fails if this instance has lost the shard's lease, and prevents a takeover while it runs.
  * Not thread-safe.
  */
 final class ShardProgress {
@@ -48,10 +49,13 @@ final class ShardProgress {
     }
 
     /**
-     * Creates the batch's note. It first <em>announces</em> the dead letters: it stores them with the note, which alone would not
-     * identify them to the shard's next owner.
+     * Creates the batch's note. A batch with dead letters is also <em>announced</em>: their rows are exempted from retention, and the
+     * note is stored in the database. A redrive can replace such a row, and the shard's next owner could then not recognize the
+     * batch by its event ids.
+     *
+     * @param holdAggregates whether a dead letter makes the later events of its aggregate wait
      */
-    BatchNote prepare(Batch.Part part, boolean holding) throws SQLException {
+    BatchNote prepare(Batch.Part part, boolean holdAggregates) throws SQLException {
         BatchNote note = BatchNote.of(lastMarked + 1, part.rows());
         List<Letter> letters = part.letters();
         if (letters.isEmpty()) {
@@ -59,7 +63,7 @@ final class ShardProgress {
         }
         return sql.fenced(lease, () -> {
             letterRows.announce(letters, note);
-            if (holding) {
+            if (holdAggregates) {
                 holds.hold(letters);
             }
             return note;
@@ -67,8 +71,8 @@ final class ShardProgress {
     }
 
     /**
-     * Stores the holds of dead letters that Kafka rejected. The retry backoff alone blocks only the row's own aggregate
-     * type, which may be the invalid value.
+     * Stores the holds of dead letters that failed or were postponed. While such a row waits for its retry, it blocks only events
+     * with the same aggregate type. If that type is the invalid value, later events with the correct type would overtake it.
      */
     void holdUnpublished(List<Letter> letters) throws SQLException {
         if (!letters.isEmpty()) {

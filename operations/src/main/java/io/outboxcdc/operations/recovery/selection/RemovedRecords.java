@@ -21,14 +21,35 @@ import java.util.stream.Stream;
 
 /**
  * Deletes from a recovery's replay queue the rows that have no record in Kafka, and still need no replay, typically because Kafka
- * has expired or compacted the record. PostgreSQL groups the rows by the audit's facts and those that {@link #facts} adds,
- * and each {@link AbsentGroup} decides for its rows.
- * Filters and dead letters are not considered as explanations, because replaying such a row duplicates no event.
+ * has expired or compacted the record. PostgreSQL groups the rows by the audit's facts and those that {@link #facts} adds. For each
+ * {@link AbsentGroup}, the first of these cases decides:
+ *
+ * <ol>
+ *   <li>Skip as {@code OPEN_FINDING} if the audit could not verify the row. An unattended recovery also does so if the audit found
+ *       it missing, and Kafka has a later event of its aggregate.
+ *   <li>Skip as {@code ACCEPTED} if an operator has accepted its absence.
+ *   <li>Replay if the audit found it missing, or knows that Kafka has lost its record.
+ *   <li>Skip as {@code PASSED} if it has that fact.
+ *   <li>Skip as {@code VERIFIED} if the audit verified it, and its record may have expired (the fact {@code REMOVED}) or its topic is gone.
+ *   <li>It is {@code UNCERTAIN} if its record may have been compacted or have expired, but nothing proves delivery. Only the mode
+ *       {@code SKIP_UNCERTAIN} skips such a row.
+ *   <li>Otherwise, replay.
+ * </ol>
+ *
+ * <p>Filters and dead letters are not considered as explanations, because replaying such a row duplicates no event.
  *
  * <p>A row is <em>passed</em> if the connector provably delivered it before it stopped. A <em>witness</em> is a queued row whose
  * record was read, and which so shows how far delivery had come.
  *
- * <p>It has no state, but works in the session's temporary tables, so only the thread that owns the session calls it.
+ * <p>It has no state, but works in the session's temporary tables, so only the thread that owns the session calls it:
+ *
+ * <ul>
+ *   <li>{@code evidence}: what accounts for an event id. The kind {@code RECORD} means that its record was read from Kafka.
+ *   <li>{@code pending_id}: the events that were still to be delivered, so that nothing excuses their absence.
+ *   <li>{@code cleanup}: for each aggregate type, whether its topics use compaction, and up to when records may have expired.
+ *   <li>{@code hold_copy}: a copy of the hold tables, which list dead letters and the events that wait for them.
+ *   <li>{@code settled_id}: the delivered events that the recovery's final verification must not look for.
+ * </ul>
  *
  * @param audit the conditions of {@link AuditEvidence} for a {@link #ROW}
  * @param passedRange the transactions that the connector's offset records as passed
@@ -61,12 +82,12 @@ record RemovedRecords(
                 delivered_until, -- the last commit time of those witnesses
                 (SELECT max(commit_time) FROM witness) AS last_witness,
                 least(written, committed) <= expired_until AS expired, -- its record may have expired; NULL means no
-                CASE WHEN cleanup.aggregate_type IS NULL THEN false ELSE compacted END AS compacted -- NULL means unknown
+                CASE WHEN cleanup.aggregate_type IS NULL THEN false ELSE compacted END AS topic_uses_compaction -- NULL means unknown
             FROM queued LEFT JOIN witnessed USING (at) LEFT JOIN pg_temp.cleanup ON cleanup.aggregate_type = queued.aggregate_type
             WHERE NOT EXISTS (SELECT FROM pg_temp.evidence WHERE id = queued.id)
               AND NOT EXISTS (SELECT FROM pg_temp.pending_id WHERE id = queued.id)""".formatted(RowOrder.COLUMNS.replace(",", " DESC,"));
 
-    /** A row without facts is missing. The offset keeps the planner from evaluating the facts twice. */
+    /** A row without facts is missing. {@code OFFSET 0} keeps the planner from evaluating the facts twice. */
     private static final String EXPLAIN = """
             CREATE TEMPORARY TABLE explained AS
             SELECT * FROM (SELECT at, id, %s AS facts, superseded IS TRUE AS superseded FROM absent_row OFFSET 0) AS absent
@@ -91,7 +112,9 @@ record RemovedRecords(
             return RemovedCounts.NONE;
         }
         cleanup.load(connection);
-        FactColumn facts = new FactColumn(facts(PassedRange.firstPublished(scope)));
+        // The publication has had its present form since this transaction. It may have omitted earlier rows.
+        long firstPublishedXid = PassedRange.firstPublished(scope);
+        FactColumn facts = new FactColumn(facts(firstPublishedXid));
         Sql.execute(connection, ABSENT);
         Sql.execute(connection, EXPLAIN.formatted(facts.sql()));
         List<Decided> groups =
@@ -142,10 +165,12 @@ record RemovedRecords(
     /** The condition on an {@code absent_row} for each fact. The rule treats NULL as false. */
     private Map<Fact, String> facts(long firstPublishedXid) {
         Map<Fact, String> facts = new HashMap<>(audit);
-        String byWitness = policy.contiguous() ? passedBeforeWitness(firstPublishedXid) : "false";
+        // A later event proves delivery only if the connector stopped at the gap, instead of continuing after it.
+        boolean connectorLeftNoGap = policy.contiguous();
+        String byWitness = connectorLeftNoGap ? passedBeforeWitness(firstPublishedXid) : "false";
         String byOffset = passedRange.map(RemovedRecords::passedAndCompacted).orElse("false");
         facts.put(Fact.PASSED, "(" + byWitness + ") OR (" + byOffset + ")");
-        facts.put(Fact.COMPACTED, "superseded AND compacted IS NOT FALSE");
+        facts.put(Fact.COMPACTED, "superseded AND topic_uses_compaction IS NOT FALSE");
         // Kafka cannot have removed a record that the connector had not reached.
         facts.put(Fact.REMOVED, "expired AND (superseded OR (" + notReached() + ") IS NOT TRUE)");
         return facts;
@@ -159,13 +184,16 @@ record RemovedRecords(
     private String passedBeforeWitness(long firstPublishedXid) {
         String beforeOffset =
                 "commit_time + interval '10 seconds' < " + offsetTime() + " AND commit_time < last_witness";
-        return "(compacted OR expired) AND " + Transactions.since("row_xact", firstPublishedXid)
+        return "(topic_uses_compaction OR expired) AND " + Transactions.since("row_xact", firstPublishedXid)
                 + " AND (commit_time <= delivered_until OR (" + beforeOffset + "))";
     }
 
-    /** Compaction removes a record only for a later one. A held event has none. {@link ExpiredRows} has dealt with expiry. */
+    /**
+     * The condition that the offset covers a row, and compaction explains its absence, which takes a later record of its aggregate.
+     * Held events are excluded, because the offset passes them before they are published. {@link ExpiredRows} has dealt with expiry.
+     */
     private static String passedAndCompacted(PassedRange range) {
-        return "superseded AND compacted AND " + range.contains("row_xact", "written")
+        return "superseded AND topic_uses_compaction AND " + range.contains("row_xact", "written")
                 + " AND NOT EXISTS (SELECT FROM pg_temp.hold_copy WHERE id = absent_row.id)";
     }
 

@@ -32,6 +32,12 @@ import java.util.Optional;
  * delivers exactly what follows the stored offset. {@link StartAt} delivers all that follows an LSN, which can repeat events.
  * {@link TrustSlot} starts at a slot that <em>leads</em>, that is, has passed the offset, without evidence that nothing lies between.
  *
+ * <p>Besides the offset, the slot's row in {@code outbox_slot}, its <em>registration</em>, is evidence. It has the position at which
+ * the slot was registered, and can have a <em>receipt</em>: a task's record of how far it has delivered, and to which Kafka cluster.
+ *
+ * <p>Of a stored offset, {@code commit} is the LSN up to which all transactions were delivered, and {@code farthest} its highest LSN,
+ * which can lie in a partly delivered transaction. Its <em>provenance</em> is the slot, timeline and settings that it was stored under.
+ *
  * <p>It first rules out what needs no look at the slot's contents. Then {@link Situation#classify} reads them, which is the only I/O,
  * and the decision follows from that value. Only the task's thread calls this. It writes nothing.
  *
@@ -123,10 +129,10 @@ record Continuity(
                     TaskReason.SLOT_MISMATCH,
                     "is older than the slot that the last recovery created, so that recovery may have run on a copy of this server");
         }
-        ConnectorOffset labels = new ConnectorOffset(stored);
-        Decision decision = withOffset(slot.confirmed(), offset, labels);
-        boolean ofOtherSlot = labels.slotOtherThan(slotName).isPresent();
-        return ofOtherSlot ? withOffsetOfOtherSlot(decision, slot.confirmed(), labels) : decision;
+        ConnectorOffset provenance = new ConnectorOffset(stored);
+        Decision decision = withOffset(slot.confirmed(), offset, provenance);
+        boolean ofOtherSlot = provenance.slotOtherThan(slotName).isPresent();
+        return ofOtherSlot ? withOffsetOfOtherSlot(decision, slot.confirmed(), provenance) : decision;
     }
 
     /**
@@ -139,29 +145,32 @@ record Continuity(
     }
 
     private Decision withoutOffset(long slotLsn) {
+        boolean tasksCanRecordPosition = server.recordable();
+        boolean slotWasRead = server.decoded(); // the server's statistics count a transaction for it
         // If tasks cannot record their position, a slot that has moved was most likely read by an earlier task.
-        boolean mayLead = (slotMayLead || !server.recordable()) && server.decoded();
+        boolean mayLead = (slotMayLead || !tasksCanRecordPosition) && slotWasRead;
         GapRule rule = gapRule(slotLsn, NO_OFFSET, mayLead);
         return rule.result() == GapRule.Result.GAP ? gap(rule) : startAt(slotLsn, Optional.empty());
     }
 
-    private Decision withOffset(long slotLsn, StoredPosition offset, ConnectorOffset labels) throws SQLException {
+    private Decision withOffset(long slotLsn, StoredPosition offset, ConnectorOffset provenance) throws SQLException {
         if (kafka.kafka() == GapRule.Kafka.LOST) {
             return lostByKafka(kafka.lossReason(), kafka.loss());
         }
-        return decide(Situation.classify(offset, labels, server, contents), slotLsn, offset, labels);
+        return decide(Situation.classify(offset, provenance, server, contents), slotLsn, offset, provenance);
     }
 
-    private Decision decide(Situation situation, long slotLsn, StoredPosition offset, ConnectorOffset labels) {
+    private Decision decide(Situation situation, long slotLsn, StoredPosition offset, ConnectorOffset provenance) {
         if (situation instanceof SameHistory same) {
             return new Resume(same.lsn());
         }
         if (situation instanceof SlotLeads leads) {
+            // The shared LSN is the offset's commit, unless this server's WAL forks or ends before that.
             boolean reachesOffset = leads.sharedLsn() == offset.commit();
-            return whenSlotLeads(gapRule(slotLsn, leads.sharedLsn(), reachesOffset && mayLeadOffset(labels)));
+            return whenSlotLeads(gapRule(slotLsn, leads.sharedLsn(), reachesOffset && mayLeadOffset(provenance)));
         }
         if (situation instanceof Forked forked) {
-            long fork = forked.fork();
+            long fork = forked.fork(); // where a failover left the offset's timeline
             // If keepalives alone moved the offset past the fork, the server lacks no delivered event.
             boolean lacksNoEvent = forked.matchesOffset() && deliveredUpTo <= fork && fork < offset.commit();
             Abandoned lost = new Abandoned(fork, Math.max(fork, offset.farthest()));
@@ -171,6 +180,7 @@ record Continuity(
         if (situation instanceof Restored) {
             return startAt(slotLsn, Optional.of(new Abandoned(slotLsn, offset.farthest())));
         }
+        // Only Situation.Unexplained is left.
         return Fail.gap(
                 TaskReason.SLOT_MISMATCH,
                 "does not contain the stored offset " + new Lsn(offset.commit())
@@ -180,11 +190,15 @@ record Continuity(
     }
 
     /** The settings, now or when the offset was stored, explain only why a slot leads its own offset, not another slot's. */
-    private boolean mayLeadOffset(ConnectorOffset labels) {
-        return (slotMayLead || labels.slotMayLead())
-                && labels.slotOtherThan(slotName).isEmpty();
+    private boolean mayLeadOffset(ConnectorOffset provenance) {
+        return (slotMayLead || provenance.slotMayLead())
+                && provenance.slotOtherThan(slotName).isEmpty();
     }
 
+    /**
+     * The lead is {@code COVERED} if a receipt shows delivery up to the slot's position. Otherwise it is {@code TRUSTED} if the
+     * settings allow a lead, or else a {@code GAP}.
+     */
     private Decision whenSlotLeads(GapRule rule) {
         return switch (rule.result()) {
             case COVERED -> startAt(rule.slot(), Optional.empty());
@@ -197,9 +211,10 @@ record Continuity(
      * Makes a start skip nothing, because the offset's slot may have begun later than this one or had another publication. This
      * slot's contents need not match the offset, so only a fork or a shorter WAL shows lost history. A gap remains a gap.
      */
-    private Decision withOffsetOfOtherSlot(Decision decision, long slotLsn, ConnectorOffset labels) {
+    private Decision withOffsetOfOtherSlot(Decision decision, long slotLsn, ConnectorOffset provenance) {
         if (decision instanceof StartAt start) {
-            boolean forked = labels.timeline().flatMap(server.history()::fork).isPresent();
+            boolean forked =
+                    provenance.timeline().flatMap(server.history()::fork).isPresent();
             return startAt(
                     slotLsn,
                     start.abandoned()

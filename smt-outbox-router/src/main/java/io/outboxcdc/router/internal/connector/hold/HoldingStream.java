@@ -23,6 +23,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.OptionalLong;
+import java.util.UUID;
 import java.util.function.LongSupplier;
 
 /**
@@ -30,7 +31,13 @@ import java.util.function.LongSupplier;
  * {@link HoldLedger}, and merges released ones back in. A key is <i>due</i> if it may have followers that are ready for release.
  *
  * <p>Each offset and each ledger change gets a rising number, its <i>step</i>, by which {@link HoldStartup} undoes what Kafka did
- * not commit. The task's thread calls {@link #poll}, and then {@link #admit} for each dead letter of that batch. Only
+ * not commit. Each offset also has the ledger's <i>version</i>, which every {@link HoldSession#write} increments, and which reveals
+ * a write that a database failover has lost.
+ *
+ * <p>Polls alternate between reading and releasing, so that neither starves the other. After each read, {@link ReleaseTurn} allows
+ * one page of releases, and more if the stream is idle or the queues that are being released have grown.
+ *
+ * <p>The task's thread calls {@link #poll}, and then {@link #admit} for each dead letter of that batch. Only
  * {@link #committed} may be called by another thread.
  */
 final class HoldingStream {
@@ -45,7 +52,7 @@ final class HoldingStream {
     private final HeldPages pages;
     private final HeldAggregates held;
     private final HoldSteps steps;
-    private final ReleaseTurn turn = new ReleaseTurn();
+    private final ReleaseTurn releaseTurn = new ReleaseTurn();
     private OfferedBatch batch = OfferedBatch.ofStream(List.of());
     private @Nullable SourceRecord lastRead; // released events borrow its offset, so none is released before a read
     private @Nullable SQLException failureForNextPoll;
@@ -69,13 +76,18 @@ final class HoldingStream {
         batch = batch.postponed();
         if (batch.records().isEmpty()) {
             checkLedgerPeriodically();
-            batch = turn.mayRelease() && held.anyDue() && lastRead != null ? release(lastRead) : divert(source.read());
-            steps.markOffered();
+            batch = releaseTurn.mayRelease() && held.anyDue() && lastRead != null
+                    ? release(lastRead)
+                    : divert(source.read());
+            steps.markOffered(); // sentPosition and the purge count only the steps of polls that succeeded
         }
         return batch.records();
     }
 
-    /** Purges the steps that Kafka has committed, and applies the operator's decisions on dead letters. */
+    /**
+     * Purges the steps that Kafka has committed, and applies the operator's decisions on dead letters. It purges only if
+     * {@link HoldSteps#markWritten} has noted a step that changed the ledger since the last purge.
+     */
     private void checkLedgerPeriodically() throws SQLException {
         if (System.nanoTime() - checkedNanos < CHECK_NANOS) {
             return;
@@ -86,17 +98,18 @@ final class HoldingStream {
             steps.purged(committed.getAsLong());
         }
         if (held.size() > 0) {
-            new HoldDecisions(session).applyAndCommit().forEach(held::markDue);
+            List<UUID> decidedKeys = new HoldDecisions(session).applyAndCommit();
+            decidedKeys.forEach(held::markDue);
         } else {
             session.close(); // it reconnects on demand
         }
-        turn.endIdle();
+        releaseTurn.endIdle();
         checkedNanos = System.nanoTime();
     }
 
     /** Moves the followers among these records to the ledger, and returns the other records. */
     private OfferedBatch divert(List<SourceRecord> read) throws SQLException {
-        turn.read(read.stream().anyMatch(record -> Envelope.isChange(record.valueSchema())));
+        releaseTurn.read(read.stream().anyMatch(record -> Envelope.isChange(record.valueSchema())));
         for (SourceRecord record : read) {
             if (record.sourceOffset() != null) {
                 lastRead = record;
@@ -114,13 +127,14 @@ final class HoldingStream {
                     .ifPresentOrElse(followers::add, () -> flowing.add(record));
         }
         if (!followers.isEmpty()) {
-            ledger.append(followers).forEach(held::markDue);
+            List<UUID> redrivenKeys = ledger.append(followers);
+            redrivenKeys.forEach(held::markDue);
             steps.markWritten();
         }
         for (Arrival follower : followers) {
             held.addFollower(follower.aggregate());
             if (held.isDue(follower.aggregate().key())) {
-                turn.queueGrew();
+                releaseTurn.queueGrew();
             }
         }
         return OfferedBatch.ofStream(flowing);
@@ -129,15 +143,15 @@ final class HoldingStream {
     /** Releases the next page of held events. They carry the stream's latest offset, so that the stored offset never moves back. */
     private OfferedBatch release(SourceRecord offsetSource) throws SQLException {
         List<Aggregate> due = held.takeDue(KEYS_PER_PAGE);
-        long step = steps.next(); // for the redrives that replace dead letters; HeldPages and assignSteps both number
-        // the page
-        // from here
-        HeldPages.Page page = pages.release(due, step, offsetSource);
+        // Takes a new step, at which redrives replace their dead letters. The ledger gives the nth released event the
+        // step redriveStep + n. So does assignSteps below, provided that no step is taken in between.
+        long redriveStep = steps.next();
+        HeldPages.Page page = pages.release(due, redriveStep, offsetSource);
         page.emptied().forEach(held::remove);
         if (page.full()) {
             due.forEach(aggregate -> held.markDue(aggregate.key()));
         }
-        turn.released(page.followers().size());
+        releaseTurn.released(page.followers().size());
         List<SourceRecord> records = assignSteps(
                 page.followers().stream().map(HeldPages.Follower::record).toList());
         steps.markWritten();
@@ -205,7 +219,8 @@ final class HoldingStream {
             ledger.holdAgain(letter, verdict.reason(), followers);
             held.markDue(letter.aggregate().key()); // a follower may be a redrive, or of another aggregate type
         } else {
-            ledger.hold(letter, verdict.reason(), followers).forEach(held::markDue);
+            List<UUID> redrivenKeys = ledger.hold(letter, verdict.reason(), followers);
+            redrivenKeys.forEach(held::markDue);
         }
         steps.markWritten();
         held.add(letter.aggregate());

@@ -43,8 +43,11 @@ final class OfferedBatch {
         FAIL
     }
 
-    /** Each dead letter costs a database commit, and the batch's Kafka transaction must not time out. */
-    private static final long LONGEST_NANOS = Duration.ofSeconds(2).toNanos();
+    /**
+     * A dead letter at this age of the batch postpones the later records, because each dead letter costs a database commit, and the
+     * batch's Kafka transaction must not time out.
+     */
+    private static final long POSTPONE_AFTER_NANOS = Duration.ofSeconds(2).toNanos();
 
     private final List<SourceRecord> records;
 
@@ -81,7 +84,7 @@ final class OfferedBatch {
     Verdict decide(ConnectRecord<?> record, Router router) {
         long step = RecordOffset.stepOf(record);
         if (isPostponed(step) || (!held.isEmpty() && held.contains(step))) {
-            return new Verdict.Hold();
+            return new Verdict.Hold(); // in both states: drop the record now, because a later poll returns it
         }
         // Connect applies the SMT again after a failed send. A record that already holds its aggregate must remain a
         // dead letter.
@@ -128,7 +131,7 @@ final class OfferedBatch {
     void markHeld(Arrival letter, Verdict.DeadLetter verdict, List<Arrival> followers) {
         deadLetters.put(letter.step(), verdict);
         followers.forEach(follower -> held.add(follower.step()));
-        if (System.nanoTime() - offeredNanos > LONGEST_NANOS) {
+        if (System.nanoTime() - offeredNanos > POSTPONE_AFTER_NANOS) {
             postponeFrom(letter.step() + 1);
         }
     }
