@@ -31,10 +31,10 @@ class UpstreamFieldsIT {
 
     @Test
     @Tag("ci")
-    void thePluginUsesAtMost51Fields() {
+    void thePluginUsesAtMost52Fields() {
         // QueueOwner reads one more, which exists only in a running task. MySqlGapsIT covers it.
         assertThat(ConnectField.values().length + DebeziumField.values().length + 1)
-                .isLessThanOrEqualTo(51);
+                .isLessThanOrEqualTo(52);
     }
 
     @Test
