@@ -54,6 +54,7 @@ record WindowAudit(
      * Kafka has lost more verified records than {@code loss} covers, or another monitor has stored a checkpoint first.
      */
     boolean run() throws SQLException, InterruptedException {
+        // Held events that have been published since the last window are compared in this one.
         findings().assignReleased(window);
         WindowRows rows = new WindowRows(store, scope, window, loss, routedSince);
         // A partition that has lost records is read from the last complete checkpoint at which it is intact.
@@ -92,6 +93,7 @@ record WindowAudit(
         Set<String> topics = new HashSet<>(absent.topics());
         topics.addAll(options.topics().deadLetters());
         log.awaitTransactions(topic -> Destination.matches(topics, topic));
+        // A row's creation time bounds the search only if the database set it.
         Optional<Checkpoint> old = scope.hasServerTimes() ? window.beforeCreation(absent.oldest()) : Optional.empty();
         LogPositions beforeCreation = withoutTruncated(old.isPresent() ? store.starts(old.get()) : LogPositions.NONE);
         LogPositions beforeWindow = withoutTruncated(store.starts(window.beforeAllRows()));
@@ -99,7 +101,8 @@ record WindowAudit(
                 range -> Destination.matches(topics, range.partition().topic())
                         ? beforeCreation.afterLastRecord(range)
                         : beforeWindow.afterLastRecord(range);
-        // The records of rows that were created after the previous checkpoint are still expected after its offsets.
+        // Rows created after the previous checkpoint have their records after its offsets. So if Kafka has removed
+        // only earlier records, expiry does not excuse the absence of such a row.
         return new Search(
                 firstOffsetToRead,
                 /* checkpointTime= */ window.previous().time(),

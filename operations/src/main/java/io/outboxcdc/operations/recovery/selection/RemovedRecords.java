@@ -26,10 +26,10 @@ import java.util.stream.Stream;
  *
  * <ol>
  *   <li>Skip as {@code OPEN_FINDING} if the audit could not verify the row. An unattended recovery also does so if the audit found
- *       it missing, and Kafka has a later event of its aggregate.
+ *       it missing, and Kafka has a later event of its aggregate. The operator decides about such a finding, and retention keeps its row.
  *   <li>Skip as {@code ACCEPTED} if an operator has accepted its absence.
  *   <li>Replay if the audit found it missing, or knows that Kafka has lost its record.
- *   <li>Skip as {@code PASSED} if it has that fact.
+ *   <li>Skip as {@code PASSED} if the connector provably delivered it.
  *   <li>Skip as {@code VERIFIED} if the audit verified it, and its record may have expired (the fact {@code REMOVED}) or its topic is gone.
  *   <li>It is {@code UNCERTAIN} if its record may have been compacted or have expired, but nothing proves delivery. Only the mode
  *       {@code SKIP_UNCERTAIN} skips such a row.
@@ -38,7 +38,7 @@ import java.util.stream.Stream;
  *
  * <p>Filters and dead letters are not considered as explanations, because replaying such a row duplicates no event.
  *
- * <p>A row is <em>passed</em> if the connector provably delivered it before it stopped. A <em>witness</em> is a queued row whose
+ * <p>A <em>witness</em> is a queued row whose
  * record was read, and which so shows how far delivery had come.
  *
  * <p>It has no state, but works in the session's temporary tables, so only the thread that owns the session calls it:
@@ -177,8 +177,8 @@ record RemovedRecords(
     }
 
     /**
-     * If the connector left no gap, it has passed a published row that committed before a witness of its aggregate, or before its
-     * offset. The offset's time counts only as far as Kafka has events, because a heartbeat can carry the worker's clock, and with
+     * If the connector left no gap, it has passed a row of the publication that committed before a witness of its aggregate, or
+     * before its offset. That excuses an absence only if the record can have been compacted or have expired. The offset's time counts only as far as Kafka has events, because a heartbeat can carry the worker's clock, and with
      * a margin for the clocks of two servers.
      */
     private String passedBeforeWitness(long firstPublishedXid) {

@@ -150,6 +150,7 @@ record Continuity(
         // If tasks cannot record their position, a slot that has moved was most likely read by an earlier task.
         boolean mayLead = (slotMayLead || !tasksCanRecordPosition) && slotWasRead;
         GapRule rule = gapRule(slotLsn, NO_OFFSET, mayLead);
+        // Without an offset there is none to lead, so any result but a gap starts at the slot.
         return rule.result() == GapRule.Result.GAP ? gap(rule) : startAt(slotLsn, Optional.empty());
     }
 
@@ -171,16 +172,18 @@ record Continuity(
         }
         if (situation instanceof Forked forked) {
             long fork = forked.fork(); // where a failover left the offset's timeline
-            // If keepalives alone moved the offset past the fork, the server lacks no delivered event.
+            // The server lacks no delivered event if the slot has exactly the transactions that the task had read,
+            // and keepalives alone moved the offset past the fork.
             boolean lacksNoEvent = forked.matchesOffset() && deliveredUpTo <= fork && fork < offset.commit();
             Abandoned lost = new Abandoned(fork, Math.max(fork, offset.farthest()));
             return new StartAt(
                     forked.sharedLsn(), forked.commitMicros(), lacksNoEvent ? Optional.empty() : Optional.of(lost));
         }
+        // In the last two situations, the slot does not contain the offset. After a restore, evidence shows that
+        // all events before the slot were delivered. Situation.Unexplained has no such evidence.
         if (situation instanceof Restored) {
             return startAt(slotLsn, Optional.of(new Abandoned(slotLsn, offset.farthest())));
         }
-        // Only Situation.Unexplained is left.
         return Fail.gap(
                 TaskReason.SLOT_MISMATCH,
                 "does not contain the stored offset " + new Lsn(offset.commit())

@@ -28,7 +28,9 @@ import java.util.function.LongSupplier;
 
 /**
  * Diverts the later events (<i>followers</i>) of an aggregate that has a dead letter from one replication stream to the
- * {@link HoldLedger}, and merges released ones back in. A key is <i>due</i> if it may have followers that are ready for release.
+ * {@link HoldLedger}, and merges released ones back in. A hold ends when the operator resolves its dead letter, or <i>redrives</i> it,
+ * which inserts the event again. Followers queue by <i>key</i>, a digest of the aggregate id that several aggregate types can share.
+ * A key is <i>due</i> if it may have followers that are ready for release.
  *
  * <p>Each offset and each ledger change gets a rising number, its <i>step</i>, by which {@link HoldStartup} undoes what Kafka did
  * not commit. Each offset also has the ledger's <i>version</i>, which every {@link HoldSession#write} increments, and which reveals
