@@ -135,7 +135,7 @@ public enum Scenario {
         return switch (this) {
             case AT_LEAST_ONCE_DRAIN, AT_LEAST_ONCE_200, AT_LEAST_ONCE_2000, CLUSTER_20MS_AT_LEAST_ONCE -> true;
             case LATENCY_200, LATENCY_2000 -> true;
-            default -> isDistant();
+            default -> false;
         };
     }
 
