@@ -2,6 +2,7 @@ package io.outboxcdc.it.delivery;
 
 import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.node.ObjectNode;
+import io.outboxcdc.it.commands.InitCommandIT;
 import io.outboxcdc.it.fixture.OperatedPipeline;
 import io.outboxcdc.it.fixture.TestMonitors;
 import io.outboxcdc.it.fixture.TestStacks;
@@ -19,7 +20,6 @@ import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 
-import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.sql.Connection;
@@ -51,7 +51,7 @@ class StrictOrderIT extends OperatedPipeline {
         install(1);
         outbox.execute(
                 "ALTER ROLE strict_outbox_cdc PASSWORD '" + pipeline.stack().cdcPassword() + "'");
-        run(0, "deploy " + connector("connector.json"));
+        run(0, "deploy " + folder.resolve("connector.json"));
     }
 
     @Test
@@ -197,7 +197,7 @@ class StrictOrderIT extends OperatedPipeline {
         UUID follower = UUID.randomUUID();
         outbox.execute("INSERT INTO \"Events\" VALUES (NULL, 'a', 7, 'T', '\\x01'), ('" + follower
                 + "', 'a', 7, 'T', '\\x00ff')");
-        pipeline.stack().connect().put("own", Files.readString(connector("own/connector.json")));
+        pipeline.stack().connect().put("own", Files.readString(folder.resolve("own/connector.json")));
         await().atMost(SOON).until(() -> !topics.records("own.dead-letter").isEmpty());
 
         run(0, "deadletters redrive --all --yes --connector=own --set id=" + given);
@@ -215,7 +215,7 @@ class StrictOrderIT extends OperatedPipeline {
     })
     void aConfigurationThatCannotHoldIsRefused(String setting, String value) throws Exception {
         ObjectNode config =
-                (ObjectNode) JSON.readTree(connector("connector.json").toFile());
+                (ObjectNode) JSON.readTree(folder.resolve("connector.json").toFile());
         Path file = Files.writeString(
                 folder.resolve("refused.json"), config.put(setting, value).toString());
 
@@ -238,7 +238,7 @@ class StrictOrderIT extends OperatedPipeline {
         for (String shard : List.of("1-of-2", "2-of-2")) {
             pipeline.stack()
                     .connect()
-                    .put("strict-" + shard, Files.readString(connector("connector-" + shard + ".json")));
+                    .put("strict-" + shard, Files.readString(folder.resolve("connector-" + shard + ".json")));
         }
         awaitWaiting(18);
         assertThat(outbox.text("SELECT string_agg(DISTINCT slot_name, ',') FROM strict.outbox_waiting"))
@@ -251,18 +251,13 @@ class StrictOrderIT extends OperatedPipeline {
 
     private static void install(int shards) throws Exception {
         run(0, "init " + folder + " --name=strict --schema=strict --strict-order --force --shards=" + shards);
+        InitCommandIT.fitToLocalStack(folder);
         try (Connection connection = pipeline.stack().postgres().connect()) {
             SqlScripts.inFolder(folder.resolve("sql"))
                     .with("outbox.reshard", "on")
                     .applyTo(connection);
         }
         outbox.execute("ALTER TABLE strict.outbox DROP CONSTRAINT outbox_event_legal");
-    }
-
-    /** With the variables that the stack's worker has. */
-    private static Path connector(String name) throws IOException {
-        Path file = folder.resolve(name);
-        return Files.writeString(file, Files.readString(file).replaceAll("OUTBOX_[A-Z]+_DB_", "OUTBOX_DB_"));
     }
 
     private static UUID write(String type, String key) throws SQLException {

@@ -66,6 +66,13 @@ final class WorkerReview {
                     login + ": " + error,
                     "Close idle sessions, or raise max_connections or the role's CONNECTION LIMIT.");
         }
+        if (error.contains("does not support SSL")) {
+            return Finding.error(
+                    setting,
+                    object,
+                    login + ": " + error,
+                    "Enable TLS on the server, or set database.sslmode to disable.");
+        }
         if (HiddenLoginError.is(setting, error)) {
             return Finding.error(
                     setting,

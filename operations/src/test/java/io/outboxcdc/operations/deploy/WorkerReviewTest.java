@@ -97,6 +97,18 @@ class WorkerReviewTest {
     }
 
     @Test
+    void aServerWithoutTlsIsNoProblemOfTheHostName() {
+        ConfigCheck check = new ConfigCheck(
+                Set.of("database.hostname"), Map.of("database.hostname", List.of("The server does not support SSL.")));
+
+        assertThat(WorkerReview.problems(Map.of("database.hostname", "db"), check))
+                .singleElement()
+                .extracting(Finding::fix)
+                .asString()
+                .contains("database.sslmode");
+    }
+
+    @Test
     void aServerWithoutAFreeConnectionIsNoProblemOfAccess() {
         for (String error : List.of(
                 "FATAL: sorry, too many clients already",
