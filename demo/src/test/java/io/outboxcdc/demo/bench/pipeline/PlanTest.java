@@ -44,7 +44,7 @@ class PlanTest {
     @Test
     void theDocumentedRunComparesBothConnectorsInEveryRound() throws IOException {
         List<String> documented = Pattern.compile("(?m)^  --scenario (\\S+)")
-                .matcher(Files.readString(Path.of("../docs/reference/versions-and-figures.md")))
+                .matcher(Files.readString(Path.of("../docs/internals/measurements.md")))
                 .results()
                 .flatMap(option -> Stream.of(option.group(1).split(",", -1)))
                 .toList();
