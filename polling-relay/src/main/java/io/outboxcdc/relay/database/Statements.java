@@ -31,7 +31,7 @@ public record Statements(Connection connection, TableName table) {
         return !run("SELECT 1 WHERE EXISTS (" + query + ")", parameters).isEmpty();
     }
 
-    /** Reads the catalog anew, because the scripts can be applied while the relay runs. */
+    /** Rereads the catalog, because the scripts can be applied while the relay runs. */
     public StoredTable probe(SupportingTable kind) throws SQLException {
         return OutboxStore.probe(connection, table, kind);
     }

@@ -143,7 +143,7 @@ final class ShardProgress {
         return letterRows.wasAnnounced(note) && isAt(note.number());
     }
 
-    /** Whether this session still has the shard's lease, and the database's last batch is that one. */
+    /** Whether this relay still has the shard's lease, and the database's last batch is that one. */
     private boolean isAt(long batch) throws SQLException {
         return ShardTable.batchIfLeased(sql.connection(), sql.table(), lease).equals(OptionalLong.of(batch));
     }

@@ -11,7 +11,7 @@ import java.util.stream.Stream;
 
 /**
  * One outbox's slot registry, by which retention decides what it may delete. An outbox has one if {@code <outbox>_slot} has the column
- * {@code registered_lsn}, whoever owns it and whether or not this role may read it.
+ * {@code registered_lsn}, with any owner, and whether or not this role may read it.
  */
 public record SlotTable(Connection connection, StoredTable registry, StoredTable log) {
 
