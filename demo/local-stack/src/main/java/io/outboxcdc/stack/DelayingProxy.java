@@ -48,11 +48,17 @@ public final class DelayingProxy implements AutoCloseable {
     private final ExecutorService threads = Executors.newCachedThreadPool(Daemons.named("delaying-proxy"));
     private volatile long oneWayNanos;
     private volatile long heldUntilNanos = System.nanoTime();
+    private volatile long nanosPerByte;
     private volatile boolean splitsWrites;
 
     /** Applies to open connections too. The initial value is zero. */
     public void setRoundTrip(Duration roundTrip) {
         oneWayNanos = roundTrip.toNanos() / 2;
+    }
+
+    /** Limits the rate in each direction of each connection. The initial value, zero, sets no limit. */
+    public void setTimePerByte(Duration time) {
+        nanosPerByte = time.toNanos();
     }
 
     /** Returns a new loopback port that leads to {@code port}, on which nothing needs to listen yet. */
@@ -190,6 +196,7 @@ public final class DelayingProxy implements AutoCloseable {
         for (long wait; (wait = nanosUntilDue(chunk)) > 0 && !to.isClosed(); ) {
             LockSupport.parkNanos(wait);
         }
+        LockSupport.parkNanos((end - begin) * nanosPerByte);
         if (silenced.contains(to)) {
             throw new IOException("The connection is silenced.");
         }

@@ -134,6 +134,7 @@ class GrowingBatchesFaultsIT {
     @AfterEach
     void reset() throws Exception {
         PROXY.setRoundTrip(Duration.ZERO);
+        PROXY.setTimePerByte(Duration.ZERO);
         try (Admin admin = kafka.admin()) {
             admin.deleteAcls(List.of(AclBindingFilter.ANY)).all().get();
         }
@@ -201,6 +202,18 @@ class GrowingBatchesFaultsIT {
         drain(Map.of(), Map.of("producer.override.batch.size", String.valueOf(DEFAULT_BATCH)));
 
         assertThat(StoredBatches.largest(stack, TOPIC)).isBetween(1, DEFAULT_BATCH);
+    }
+
+    /** At 200 kB/s, a full request would take five seconds. */
+    @Test
+    void requestsStayWithinTheirTimeoutOnASlowLink() throws Exception {
+        PROXY.setTimePerByte(Duration.ofNanos(5_000));
+
+        try (SequencedEvents events = backlog(Map.of(), 4_000)) {
+            deploy(Map.of("producer.override.request.timeout.ms", "2000"));
+            events.assertAllArriveOnce();
+        }
+        assertUndisturbed();
     }
 
     @Test

@@ -64,6 +64,7 @@ final class BatchGrowth {
     private final Map<String, Topic> topics = new ConcurrentHashMap<>();
     private final Map<String, Integer> sentWhileUnknown = new HashMap<>();
     private final Backlog ofOtherTopics = new Backlog(0);
+    private volatile int partitions;
     private int keyless;
 
     BatchGrowth(TopicCatalog catalog, int maxRequestBytes) {
@@ -82,7 +83,15 @@ final class BatchGrowth {
         Topic known = topics.get(topic);
         if (known == null || !limits.equals(known.limits)) {
             topics.put(topic, new Topic(limits, backlogsFor(limits)));
+            partitions = topics.values().stream()
+                    .mapToInt(each -> each.partitions.size())
+                    .sum();
         }
+    }
+
+    /** The number of partitions in all topics that got a record. */
+    int partitions() {
+        return partitions;
     }
 
     private List<Backlog> backlogsFor(TopicLimits limits) {

@@ -3,14 +3,13 @@ package io.outboxcdc.router.internal.kafka;
 import io.outboxcdc.router.internal.upstream.ConnectField;
 import io.outboxcdc.router.internal.upstream.PrivateField;
 import org.apache.kafka.clients.producer.Producer;
-import org.apache.kafka.clients.producer.ProducerConfig;
-import org.apache.kafka.common.Metric;
 import org.apache.kafka.common.config.AbstractConfig;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 import java.lang.reflect.Field;
 import java.util.Optional;
+import java.util.function.DoubleSupplier;
 
 /**
  * The private field from which a producer takes the size of each new batch. Calls never overlap.
@@ -25,8 +24,8 @@ final class BatchSizeField {
     private final Object accumulator;
     private final Field batchSize;
     private final int configured;
-    private final int maxRequestBytes;
-    private final Metric freeBuffer;
+    private final AbstractConfig config;
+    private final DoubleSupplier freeBuffer;
     private long surelyFree;
     private boolean raised;
 
@@ -35,12 +34,8 @@ final class BatchSizeField {
         batchSize = ConnectField.BATCH_SIZE.in(accumulator.getClass());
         configured = batchSize.getInt(accumulator);
         PrivateField.write(batchSize, accumulator, configured);
-        maxRequestBytes = ((AbstractConfig) ConnectField.PRODUCER_CONFIG.of(producer))
-                .getInt(ProducerConfig.MAX_REQUEST_SIZE_CONFIG);
-        freeBuffer = producer.metrics().values().stream()
-                .filter(metric -> metric.metricName().name().equals("buffer-available-bytes"))
-                .findFirst()
-                .orElseThrow();
+        config = (AbstractConfig) ConnectField.PRODUCER_CONFIG.of(producer);
+        freeBuffer = ProducerMetrics.reader(producer, "buffer-available-bytes");
     }
 
     /** Empty if this producer's batch size cannot be changed. */
@@ -57,8 +52,8 @@ final class BatchSizeField {
         }
     }
 
-    int maxRequestBytes() {
-        return maxRequestBytes;
+    AbstractConfig producerConfig() {
+        return config;
     }
 
     /**
@@ -68,7 +63,7 @@ final class BatchSizeField {
     void raise(int batchBytes, int recordBytes) {
         int mostReserved = Math.max(Math.max(batchBytes, configured), recordBytes + FRAMING_BYTES);
         if (batchBytes > configured && surelyFree < mostReserved) {
-            surelyFree = ((Number) freeBuffer.metricValue()).longValue();
+            surelyFree = (long) freeBuffer.getAsDouble();
         }
         surelyFree -= mostReserved;
         raised = batchBytes > configured && surelyFree >= 0;

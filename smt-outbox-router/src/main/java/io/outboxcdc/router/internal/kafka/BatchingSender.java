@@ -8,11 +8,12 @@ import org.apache.kafka.clients.producer.RecordMetadata;
 import org.apache.kafka.common.header.Header;
 import org.jspecify.annotations.Nullable;
 
+import java.util.Optional;
 import java.util.concurrent.Future;
 
 /**
- * Hands records to the real producer, within the {@link SendWindow} and in batches that {@link BatchGrowth} sizes. Calls of
- * {@link #send} never overlap.
+ * Hands records to the real producer, within the {@link SendWindow} and in batches that {@link BatchGrowth} sizes and
+ * {@link LinkSpeed} limits. Calls of {@link #send} never overlap.
  */
 public final class BatchingSender {
 
@@ -21,22 +22,27 @@ public final class BatchingSender {
 
     private static final int HEADER_OVERHEAD = 4;
 
+    /** What a producer needs whose batches grow. */
+    private record Sizing(BatchSizeField field, LinkSpeed link) {}
+
     private final Producer<byte[], byte[]> producer;
     private final SendWindow window;
     private final BatchGrowth growth;
-    private final @Nullable BatchSizeField batchSize;
+    private final @Nullable Sizing sizing;
 
     /** @param grows false if the user has chosen a batch size */
     public BatchingSender(Producer<byte[], byte[]> producer, SendWindow window, TopicCatalog catalog, boolean grows) {
         this.producer = producer;
         this.window = window;
-        batchSize = grows ? BatchSizeField.of(producer).orElse(null) : null;
-        growth = new BatchGrowth(catalog, batchSize == null ? 0 : batchSize.maxRequestBytes());
+        Optional<BatchSizeField> field = grows ? BatchSizeField.of(producer) : Optional.empty();
+        sizing = field.map(found -> new Sizing(found, LinkSpeed.of(producer, found.producerConfig())))
+                .orElse(null);
+        growth = new BatchGrowth(catalog, sizing == null ? 0 : sizing.link.maxRequestBytes());
     }
 
     /** Call it for each record whose batch may grow, on the catalog's thread. It can wait for Kafka. */
     public void prepare(String topic) {
-        if (batchSize != null) {
+        if (sizing != null) {
             growth.update(topic);
         }
     }
@@ -47,8 +53,8 @@ public final class BatchingSender {
         BatchGrowth.Backlog backlog = growth.backlogOf(record);
         int batchBytes = backlog.add(bytes);
         try {
-            if (batchSize != null) {
-                batchSize.raise(batchBytes, bytes);
+            if (sizing != null) {
+                sizing.field.raise(Math.min(batchBytes, sizing.link.largestBatch(bytes, growth.partitions())), bytes);
             }
             return producer.send(record, (metadata, error) -> {
                 try {
@@ -64,8 +70,8 @@ public final class BatchingSender {
             window.leave(weight);
             throw e;
         } finally {
-            if (batchSize != null) {
-                batchSize.reset();
+            if (sizing != null) {
+                sizing.field.reset();
             }
         }
     }

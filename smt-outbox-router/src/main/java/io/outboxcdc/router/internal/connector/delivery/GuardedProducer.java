@@ -11,6 +11,7 @@ import org.jspecify.annotations.Nullable;
 import java.lang.reflect.InvocationTargetException;
 import java.lang.reflect.Method;
 import java.lang.reflect.Proxy;
+import java.time.Duration;
 import java.util.Optional;
 import java.util.Set;
 import java.util.concurrent.Future;
@@ -119,9 +120,8 @@ final class GuardedProducer {
         return pending;
     }
 
-    /** Whether a quota has slowed the producer within about a minute. */
-    boolean wasThrottled() {
-        return errors.wasThrottled();
+    Duration longestThrottle() {
+        return errors.longestThrottle();
     }
 
     BrokerTurns turns() {

@@ -116,7 +116,7 @@ final class ProducerWatch {
         StallDetector detector = new StallDetector(
                 producer.pending(),
                 topics -> TopicHealth.read(admin, topics),
-                producer::wasThrottled,
+                producer::longestThrottle,
                 StallDetector.heartbeatTopic(settings));
         long interval = StallDetector.INTERVAL.toMillis();
         watchdog.scheduleWithFixedDelay(

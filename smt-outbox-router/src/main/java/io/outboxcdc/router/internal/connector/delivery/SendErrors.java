@@ -1,5 +1,6 @@
 package io.outboxcdc.router.internal.connector.delivery;
 
+import io.outboxcdc.router.internal.kafka.ProducerMetrics;
 import io.outboxcdc.sql.internal.task.TaskCode;
 import org.apache.kafka.clients.producer.Producer;
 import org.apache.kafka.clients.producer.ProducerRecord;
@@ -14,6 +15,7 @@ import org.apache.kafka.common.header.Header;
 import org.jspecify.annotations.Nullable;
 
 import java.nio.charset.StandardCharsets;
+import java.time.Duration;
 import java.util.Objects;
 import java.util.Optional;
 import java.util.stream.Stream;
@@ -73,7 +75,7 @@ final class SendErrors {
                         || cause instanceof InvalidProducerEpochException
                         || cause instanceof InvalidTxnStateException)
                 .findFirst()
-                .filter(cause -> wasThrottled())
+                .filter(cause -> !longestThrottle().isZero())
                 .map(cause -> new DeliveryException(
                         TaskCode.TOPIC_STALLED,
                         "Kafka aborted the task's transaction ("
@@ -83,10 +85,10 @@ final class SendErrors {
                                 + " Then restart the task."));
     }
 
-    boolean wasThrottled() {
-        return producer.metrics().values().stream()
-                .filter(metric -> metric.metricName().name().equals("produce-throttle-time-max"))
-                .anyMatch(metric -> metric.metricValue() instanceof Double millis && millis > 0);
+    /** The longest pause that a quota has imposed within about a minute. */
+    Duration longestThrottle() {
+        return Duration.ofMillis((long)
+                ProducerMetrics.reader(producer, "produce-throttle-time-max").getAsDouble());
     }
 
     private static String name(ProducerRecord<byte[], byte[]> record) {

@@ -11,8 +11,8 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
 import java.util.TreeMap;
-import java.util.function.BooleanSupplier;
 import java.util.function.Function;
+import java.util.function.Supplier;
 
 /**
  * Distinguishes a write that will never complete from a broker outage, which the producer has to wait out. Counts checks instead
@@ -32,22 +32,23 @@ final class StallDetector {
 
     private final PendingWrites pending;
     private final Function<Set<String>, TopicHealth> kafka;
-    private final BooleanSupplier throttled;
+    private final Supplier<Duration> throttle;
     private final String heartbeatTopic;
     private final Map<String, Integer> missingFor = new TreeMap<>();
     private final Map<String, Integer> unansweredFor = new TreeMap<>();
     private int outageChecks;
     private long answered;
+    private Duration pause = Duration.ZERO;
 
     StallDetector(
             PendingWrites pending,
             Function<Set<String>, TopicHealth> kafka,
-            BooleanSupplier throttled,
+            Supplier<Duration> throttle,
             String heartbeatTopic) {
         this.heartbeatTopic = heartbeatTopic;
         this.pending = pending;
         this.kafka = kafka;
-        this.throttled = throttled;
+        this.throttle = throttle;
     }
 
     /** The topic of Debezium's heartbeats, which carries no events. */
@@ -79,7 +80,7 @@ final class StallDetector {
                             + " Restart the task. If the connector may not create topics, create it first. "
                             + recoveryAdvice(missing)));
         }
-        boolean excused = takesTurns() || !health.available();
+        boolean excused = waitsForQuota() || !health.available();
         List<String> unanswered = persisting(unansweredFor, excused ? Set.of() : stalled, CHECKS_WHILE_AVAILABLE);
         if (!unanswered.isEmpty()) {
             return Optional.of(
@@ -93,11 +94,12 @@ final class StallDetector {
         return Optional.empty();
     }
 
-    /** Under a quota, the large batches of other topics can keep a topic waiting for minutes, although the task progresses. */
-    private boolean takesTurns() {
+    /** A broker enforces a quota by asking for a pause in its answer. After a large request, that can last minutes. */
+    private boolean waitsForQuota() {
         long before = answered;
         answered = pending.answered();
-        return answered > before && throttled.getAsBoolean();
+        pause = answered > before ? throttle.get() : pause.minus(INTERVAL);
+        return pause.compareTo(Duration.ZERO) > 0;
     }
 
     /** A topic that this task has not written may be new, or may have been deleted with the events of an earlier task. */

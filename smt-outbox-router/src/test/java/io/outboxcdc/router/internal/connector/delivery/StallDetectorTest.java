@@ -4,6 +4,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 
+import java.time.Duration;
 import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
@@ -17,8 +18,8 @@ class StallDetectorTest {
 
     private final PendingWrites pending = new PendingWrites();
     private TopicHealth health = new TopicHealth(Set.of(), true);
-    private boolean throttled;
-    private final StallDetector detector = new StallDetector(pending, topics -> health, () -> throttled, "heartbeats");
+    private Duration throttle = Duration.ZERO;
+    private final StallDetector detector = new StallDetector(pending, topics -> health, () -> throttle, "heartbeats");
 
     @Test
     void namesTheMissingTopicAndNotThoseThatWaitWithIt() {
@@ -70,7 +71,7 @@ class StallDetectorTest {
     @ParameterizedTest
     @CsvSource({"true, true, false", "true, false, true", "false, true, true"})
     void aTopicMayWaitWhileAQuotaLetsOthersThrough(boolean quota, boolean othersProgress, boolean fails) {
-        throttled = quota;
+        throttle = Duration.ofMillis(quota ? 1 : 0);
         pending.start("waiting");
 
         boolean failed = false;
@@ -82,6 +83,19 @@ class StallDetectorTest {
         }
 
         assertThat(failed).isEqualTo(fails);
+    }
+
+    @Test
+    void thePauseThatAQuotaImposesIsNoStall() {
+        pending.start("order");
+        pending.start("order").finish();
+        throttle = Duration.ofMinutes(3);
+        assertThat(check(1)).isEmpty();
+        // The producer's metric forgets the pause before it ends.
+        throttle = Duration.ZERO;
+
+        assertThat(check(3 * A_MINUTE)).isEmpty();
+        assertThat(check(A_MINUTE).orElseThrow()).hasMessageStartingWith("TOPIC_STALLED:");
     }
 
     @Test

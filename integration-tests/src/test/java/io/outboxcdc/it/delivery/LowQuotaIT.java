@@ -1,0 +1,49 @@
+package io.outboxcdc.it.delivery;
+
+import io.outboxcdc.it.fixture.ConnectorVariant;
+import io.outboxcdc.it.fixture.OnSharedPipeline;
+import io.outboxcdc.it.fixture.SequencedEvents;
+import io.outboxcdc.it.fixture.StoredBatches;
+import io.outboxcdc.stack.LocalStack;
+import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.Test;
+
+import java.time.Duration;
+import java.util.Map;
+
+import static io.outboxcdc.it.fixture.TestStacks.SOON;
+import static io.outboxcdc.stack.OutboxPipeline.CONNECTOR;
+import static org.awaitility.Awaitility.await;
+
+/** After one large request, a quota makes the producer pause for longer than a stalled topic may. */
+@Tag("full")
+class LowQuotaIT extends OnSharedPipeline {
+
+    private static final String TOPIC = "outbox.event.order";
+    private static final Duration LONGER_THAN_A_STALL = Duration.ofSeconds(60);
+
+    @Test
+    void theTaskWaitsAsLongAsTheBrokerAsks() throws Exception {
+        LocalStack stack = pipeline.stack();
+        kafka().createTopic(TOPIC, Map.of());
+        try (SequencedEvents events = new SequencedEvents(stack, stack.postgres(), TOPIC, 10, 1_000)) {
+            events.write(7_000);
+            kafka().throttle(CONNECTOR, 200_000.0);
+            try {
+                connect().put(CONNECTOR, ConnectorVariant.json(GrowingBatchesFaultsIT.settings(stack)));
+                await().atMost(SOON).until(() -> StoredBatches.largest(stack, TOPIC) > 300_000);
+
+                kafka().throttle(CONNECTOR, 30_000.0);
+
+                await().during(LONGER_THAN_A_STALL)
+                        .atMost(LONGER_THAN_A_STALL.plus(SOON))
+                        .failFast(
+                                () -> connect().status(CONNECTOR).orElseThrow().throwIfFailed())
+                        .until(() -> true);
+            } finally {
+                kafka().throttle(CONNECTOR, null);
+            }
+            events.assertAllArriveOnce();
+        }
+    }
+}
