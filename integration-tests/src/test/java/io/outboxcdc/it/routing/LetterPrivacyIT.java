@@ -138,6 +138,34 @@ class LetterPrivacyIT extends OnSharedPipeline {
     }
 
     @Test
+    void aMaskedValueInASnapshotOfDebeziumsClassReachesNoDeadLetter() throws Exception {
+        ConnectorVariant connector = ConnectorVariant.named("stock")
+                .withDebeziumsClass()
+                .withDeadLetters()
+                .with("snapshot.mode", "initial")
+                .with(ROUTER + "dead.letter.topic", "stock-dead");
+        for (Map.Entry<String, String> setting : masking().entrySet()) {
+            connector = connector.with(setting.getKey(), setting.getValue());
+        }
+        connector.createTable(outbox, "jsonb");
+        outbox.execute("SELECT pg_drop_replication_slot('stock')");
+        outbox.execute("INSERT INTO stock (aggregate_type, aggregate_id, event_type, payload)"
+                + " VALUES ('stock', '', 'Paid', '{\"card\": \"" + CARD + "\"}')");
+        try {
+            pipeline.stack().connect().put("stock", connector.json());
+
+            await().atMost(SOON)
+                    .untilAsserted(() -> assertThat(
+                                    pipeline.stack().connect().status("stock").toString())
+                            .contains("DEAD_LETTER_INCOMPLETE", "dead.letter.unmasked")
+                            .doesNotContain(CARD));
+            assertThat(topics.records("stock-dead")).isEmpty();
+        } finally {
+            pipeline.stack().connect().delete("stock");
+        }
+    }
+
+    @Test
     void aLetterOfAnotherServerIsSkippedUnlessThisDatabaseDescendsFromIt() throws Exception {
         UUID own = outbox.insertUnchecked(OutboxRow.of("No Topic").key("origin"));
         ConsumerRecord<byte[], byte[]> letter = topics.await(LETTERS, own, SOON);

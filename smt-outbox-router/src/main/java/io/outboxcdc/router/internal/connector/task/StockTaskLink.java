@@ -159,8 +159,11 @@ public final class StockTaskLink implements SignalActionProvider, TaskLink {
 
     @Override
     public Masking masking(ConnectRecord<?> record) {
-        return task(record)
-                .map(config -> new LaterTransforms(settings(config).asMap()).masking())
+        // MySQL and a snapshot have no registered configuration, but the worker's task has the settings.
+        return Optional.ofNullable(openTopics())
+                .map(StockTopics::settings)
+                .or(() -> task(record).map(config -> settings(config).asMap()))
+                .map(settings -> new LaterTransforms(settings).masking())
                 .orElse(Masking.NONE);
     }
 
