@@ -3,6 +3,7 @@ package io.outboxcdc.delivery.verify;
 import io.outboxcdc.delivery.table.MappedTable;
 import io.outboxcdc.pipeline.postgres.Sql;
 import io.outboxcdc.sql.TableName;
+import io.outboxcdc.sql.internal.task.store.OutboxStore;
 
 import java.sql.Connection;
 import java.sql.SQLException;
@@ -17,18 +18,7 @@ import static io.outboxcdc.sql.internal.task.store.SupportingTable.SLOT;
 /** Partitions that maintenance detached before their events were delivered. Queries of the outbox do not return their rows. */
 final class DetachedPartitions {
 
-    /** Whether the list of partitions can be read. An unpartitioned outbox has none, whatever the role's privileges. */
-    private enum Listing {
-        READABLE,
-        FORBIDDEN,
-        NONE
-    }
-
-    private static final String LISTING = """
-            SELECT CASE WHEN has_table_privilege(partitions, 'SELECT')
-                    AND has_table_privilege(slots, 'SELECT') THEN 'READABLE'
-                WHEN relkind = 'p' AND partitions IS NOT NULL THEN 'FORBIDDEN' ELSE 'NONE' END
-            FROM pg_class, to_regclass(?) AS partitions, to_regclass(?) AS slots WHERE oid = to_regclass(?)""";
+    private static final String IS_PARTITIONED = "SELECT FROM pg_class WHERE oid = to_regclass(?) AND relkind = 'p'";
 
     /**
      * Selects the detached partitions that wait for a slot. Rows leave the outbox when detaching begins, before {@code sealed_at}
@@ -51,7 +41,10 @@ final class DetachedPartitions {
 
     /** Whether the table may have such partitions, and the role may not see their list. */
     static boolean areHidden(Connection connection, TableName table) throws SQLException {
-        return listing(connection, table) == Listing.FORBIDDEN;
+        OutboxStore store = OutboxStore.open(connection, table);
+        return store.table(PARTITION).exists()
+                && !store.canRead(PARTITION, SLOT)
+                && Sql.hasRows(connection, IS_PARTITIONED, table.sql());
     }
 
     /** The statement that makes the list readable; empty text if it already is. */
@@ -67,15 +60,11 @@ final class DetachedPartitions {
             throws SQLException {
         List<String> partitions = new ArrayList<>();
         for (MappedTable table : tables) {
-            if (listing(connection, table.id()) == Listing.READABLE) {
+            if (OutboxStore.open(connection, table.id()).canRead(PARTITION, SLOT)) {
                 partitions.addAll(waiting(connection, table.id(), options));
             }
         }
         return partitions;
-    }
-
-    private static Listing listing(Connection connection, TableName table) throws SQLException {
-        return Listing.valueOf(Sql.text(connection, LISTING, PARTITION.sql(table), SLOT.sql(table), table.sql()));
     }
 
     private static List<String> waiting(Connection connection, TableName table, VerifyOptions options)

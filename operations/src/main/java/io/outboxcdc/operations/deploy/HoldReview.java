@@ -2,12 +2,12 @@ package io.outboxcdc.operations.deploy;
 
 import io.outboxcdc.pipeline.check.finding.Finding;
 import io.outboxcdc.pipeline.model.Pipeline;
-import io.outboxcdc.pipeline.postgres.Sql;
 import io.outboxcdc.pipeline.postgres.table.HeldCount;
 import io.outboxcdc.pipeline.postgres.table.HoldTables;
 import io.outboxcdc.router.internal.connector.routers.HoldOptions;
 import io.outboxcdc.sql.TableName;
 import io.outboxcdc.sql.internal.task.TaskCode;
+import io.outboxcdc.sql.internal.task.store.OutboxStore;
 
 import java.sql.Connection;
 import java.sql.SQLException;
@@ -20,11 +20,6 @@ import static io.outboxcdc.sql.internal.task.store.SupportingTable.HELD;
 record HoldReview(Pipeline pipeline) {
 
     private static final String INSTALL = "outboxctl holds install";
-
-    /** A login that is unknown here counts as permitted. */
-    private static final String WRITABLE = """
-            SELECT FROM pg_class c JOIN pg_namespace n ON n.oid = relnamespace LEFT JOIN pg_roles login ON rolname = ?
-            WHERE (nspname, relname) = (?, ?) AND has_table_privilege(login.oid, c.oid, 'INSERT') IS NOT FALSE""";
 
     private static final String INSUFFICIENT_PRIVILEGE = "42501";
 
@@ -50,8 +45,8 @@ record HoldReview(Pipeline pipeline) {
             return abandoned(connection, outboxes);
         }
         for (TableName outbox : outboxes) {
-            TableName held = outbox.related(HELD);
-            if (Sql.hasRows(connection, WRITABLE, pipeline.role().orElse(""), held.schema(), held.table())) {
+            if (OutboxStore.admitsInserts(
+                    connection, outbox, HELD, pipeline.role().orElse(""))) {
                 return Optional.empty();
             }
         }

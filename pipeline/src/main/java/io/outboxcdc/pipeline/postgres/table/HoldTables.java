@@ -4,10 +4,13 @@ import io.outboxcdc.pipeline.model.Shard;
 import io.outboxcdc.pipeline.postgres.Sql;
 import io.outboxcdc.sql.TableName;
 import io.outboxcdc.sql.internal.task.ShardNames;
+import io.outboxcdc.sql.internal.task.store.OutboxStore;
+import io.outboxcdc.sql.internal.task.store.StoredTable;
 
 import java.sql.Connection;
 import java.sql.SQLException;
 import java.time.temporal.ChronoUnit;
+import java.util.ArrayList;
 import java.util.Collection;
 import java.util.List;
 import java.util.Optional;
@@ -19,14 +22,6 @@ import static io.outboxcdc.sql.internal.task.store.SupportingTable.WAITING;
 
 /** The outboxes of a pipeline that have the tables of {@code 55_holds.sql}. */
 public record HoldTables(List<TableName> outboxes) {
-
-    private static final String FIND = """
-            SELECT nspname, left(relname, -length('%1$s')) FROM pg_class c
-            JOIN pg_namespace n ON n.oid = relnamespace JOIN pg_attribute ON attrelid = c.oid AND attname = 'releasing'
-            WHERE relkind = 'v' AND right(relname, length('%1$s')) = '%1$s'
-              AND (? OR has_schema_privilege(n.oid, 'USAGE') AND has_table_privilege(c.oid, 'SELECT') OR EXISTS (
-                SELECT FROM pg_class held WHERE (held.relnamespace, held.relname) = (n.oid, (left(c.relname, -length('%1$s')) || '%2$s')::name)
-                  AND pg_relation_size(held.oid) > 0))""".formatted(WAITING.suffix(), HELD.suffix());
 
     private static final String LIST = """
             SELECT aggregate_id, coalesce(string_agg(DISTINCT nullif(aggregate_type, ''), ', '), ''),
@@ -46,24 +41,28 @@ public record HoldTables(List<TableName> outboxes) {
      */
     public static HoldTables of(Connection connection, Predicate<TableName> isOutbox, boolean holds)
             throws SQLException {
-        return new HoldTables(
-                Sql.list(connection, FIND, row -> new TableName(row.getString(1), row.getString(2)), holds).stream()
-                        .filter(isOutbox)
-                        .toList());
+        return among(connection, OutboxStore.search(connection, WAITING), isOutbox, holds);
     }
 
     /** The same among known outboxes, without a scan of the catalog. */
     public static HoldTables of(Connection connection, Collection<TableName> outboxes, boolean holds)
             throws SQLException {
-        String[] views =
-                outboxes.stream().map(outbox -> WAITING.nameBeside(outbox)).toArray(String[]::new);
-        List<TableName> found = Sql.list(
-                connection,
-                FIND + " AND relname = ANY (?::name[])",
-                row -> new TableName(row.getString(1), row.getString(2)),
-                holds,
-                views);
-        return new HoldTables(found.stream().filter(outboxes::contains).toList());
+        List<String> views = outboxes.stream().map(WAITING::nameBeside).toList();
+        return among(connection, OutboxStore.search(connection, WAITING, views), outboxes::contains, holds);
+    }
+
+    private static HoldTables among(
+            Connection connection, List<StoredTable> views, Predicate<TableName> isOutbox, boolean holds)
+            throws SQLException {
+        List<TableName> found = new ArrayList<>();
+        for (StoredTable view : views) {
+            TableName outbox = view.outbox(TableName::new);
+            if (isOutbox.test(outbox)
+                    && (holds || view.isReadable() || OutboxStore.mayHaveRows(connection, outbox, HELD))) {
+                found.add(outbox);
+            }
+        }
+        return new HoldTables(List.copyOf(found));
     }
 
     public boolean isEmpty() {

@@ -43,6 +43,9 @@ public final class OutboxStore {
             SELECT oid, relnamespace, relowner, left(relname, -length('%1$s')) AS outbox, '%2$s' AS kind, '%3$s'::name AS marker
             FROM pg_class WHERE right(relname, length('%1$s')) = '%1$s' AND relname <> '%1$s' AND relkind = '%4$s' %5$s""";
 
+    private static final String NAMED =
+            "SELECT FROM pg_class c JOIN pg_namespace n ON n.oid = relnamespace WHERE (nspname, relname) = (?::name, ?::name) AND ";
+
     private record Name(String schema, String table) implements QualifiedName {}
 
     private final Connection connection;
@@ -87,6 +90,27 @@ public final class OutboxStore {
     public static List<StoredTable> search(Connection connection, SupportingTable kind, List<String> names)
             throws SQLException {
         return search(connection, kind, "AND relname = ANY (?::name[])", (Object) names.toArray(String[]::new));
+    }
+
+    /** Whether the table has rows, or had some since its last vacuum. */
+    public static boolean mayHaveRows(Connection connection, QualifiedName outbox, SupportingTable kind)
+            throws SQLException {
+        return Jdbc.first(
+                        connection,
+                        NAMED + "pg_relation_size(c.oid) > 0",
+                        row -> true,
+                        outbox.schema(),
+                        kind.nameBeside(outbox))
+                .isPresent();
+    }
+
+    /** Whether the table exists, and another role may insert into it. A role that the server does not know may. */
+    public static boolean admitsInserts(Connection connection, QualifiedName outbox, SupportingTable kind, String role)
+            throws SQLException {
+        String permitted =
+                "has_table_privilege((SELECT oid FROM pg_roles WHERE rolname = ?), c.oid, 'INSERT') IS NOT FALSE";
+        return Jdbc.first(connection, NAMED + permitted, row -> true, outbox.schema(), kind.nameBeside(outbox), role)
+                .isPresent();
     }
 
     public StoredTable table(SupportingTable kind) {
