@@ -53,6 +53,7 @@ public final class DeliveryRule {
             when(NOT_AUDITABLE, Fact.NOT_SEARCHED),
             when(NOT_AUDITABLE, Fact.COMPACTED),
             when(NOT_AUDITABLE, Fact.EXPIRED),
+            when(UNVERIFIED, Fact.UNKNOWN_TRANSFORM),
             when(UNVERIFIED, Fact.REMOVED),
             when(UNVERIFIED, Fact.REROUTED),
             when(UNVERIFIED, Fact.REWRITTEN),

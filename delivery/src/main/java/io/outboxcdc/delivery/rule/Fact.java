@@ -15,6 +15,7 @@ public enum Fact {
     VERIFIED("the audit verified it"),
     PASSED("the connector delivered later commits without a gap, and Kafka has removed older records"),
     MAY_BE_DROPPED("a transform may drop or reroute it"),
+    UNKNOWN_TRANSFORM("an unknown transform may have dropped or rerouted it"),
     NOT_SEARCHED("its topic cannot be searched"),
     COMPACTED("its topic may be compacted"),
     REMOVED("its topic has dropped its oldest records"),

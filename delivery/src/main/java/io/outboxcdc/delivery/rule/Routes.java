@@ -33,7 +33,7 @@ public final class Routes {
 
     private static final String TOPIC_NAME = "[\\w.*-]{1,249}";
     private static final String OPAQUE_TRANSFORM =
-            "transform %1$s may drop or reroute events (if it never does, set transforms.%1$s.outbox.neutral=true)";
+            "transform %1$s may drop or reroute events (set transforms.%1$s.outbox.neutral to true if it never does, or else to false)";
 
     private final OutboxTables tables;
     private final TransformChain chain;
@@ -118,8 +118,8 @@ public final class Routes {
         destination.droppedBy().ifPresent(alias -> facts.put(Fact.FILTERED, alias));
         filter.map("transform %s may drop events"::formatted)
                 .or(() -> destination.idRemover().map("transform %s removes the id header"::formatted))
-                .or(() -> opaque.map(OPAQUE_TRANSFORM::formatted))
                 .ifPresent(firstReason -> facts.put(Fact.MAY_BE_DROPPED, firstReason));
+        opaque.ifPresent(alias -> facts.put(Fact.UNKNOWN_TRANSFORM, OPAQUE_TRANSFORM.formatted(alias)));
         whyUnsearched(destination.topics()).ifPresent(reason -> facts.put(Fact.NOT_SEARCHED, reason));
         boolean exact = opaque.isEmpty() && !searchContradicts(destination);
         return new Route(type, destination.topics(), exact, facts);

@@ -126,7 +126,10 @@ public final class Absences {
             TopicCleanup events = TopicCleanup.of(logs().cleanup(), route, deadLetters);
             TopicCleanup letters = TopicCleanup.of(logs().cleanup(), deadLetters);
             Map<Fact, String> facts = new HashMap<>(route.facts());
-            logs().letterDoubt().ifPresent(doubt -> facts.putIfAbsent(Fact.NOT_SEARCHED, doubt));
+            // An unknown transform also casts doubt on the dead-letter topic, which must not let its rows expire.
+            if (!facts.containsKey(Fact.UNKNOWN_TRANSFORM)) {
+                logs().letterDoubt().ifPresent(doubt -> facts.putIfAbsent(Fact.NOT_SEARCHED, doubt));
+            }
             compaction(events, route.topics()).ifPresent(reason -> facts.put(Fact.COMPACTED, reason));
 
             if (route.hasNoTopicIn(logs().cleanup().keySet())) {

@@ -31,6 +31,8 @@ class DeliveryRuleTest {
             VERIFIED COMPACTED,                  NOT_AUDITABLE
             PASSED COMPACTED,                    DELIVERED
             MAY_BE_DROPPED REROUTED,             NOT_AUDITABLE
+            MAY_BE_DROPPED UNKNOWN_TRANSFORM,    NOT_AUDITABLE
+            UNKNOWN_TRANSFORM,                   UNVERIFIED
             NOT_SEARCHED REMOVED,                NOT_AUDITABLE
             VERIFIED NO_TOPIC,                   DELIVERED
             VERIFIED NO_TOPIC LOST_BY_KAFKA,     MISSING

@@ -28,8 +28,8 @@ class RoutesTest {
             InsertHeader,                  other,              false, outbox.*, ,            false
             Filter,                        other,              false, ,      FILTERED,       false
             io.debezium.transforms.Filter, outbox.event.order, false, ,      MAY_BE_DROPPED, false
-            com.example.Own,               other,              false, ,      MAY_BE_DROPPED, true
-            com.example.Own,               outbox.event.order, false, ,      MAY_BE_DROPPED, true
+            com.example.Own,               other,              false, ,      UNKNOWN_TRANSFORM, true
+            com.example.Own,               outbox.event.order, false, ,      UNKNOWN_TRANSFORM, true
             """)
     void theSetUpDecidesWhereARecordCounts(
             String transform,

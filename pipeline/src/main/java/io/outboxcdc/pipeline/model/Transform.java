@@ -202,8 +202,11 @@ record Transform(String alias, ConnectorSettings connector) {
         }
     }
 
+    /** It counts as a filter only if the user states that with {@code outbox.neutral=false}. */
     private Destination opaque(String topic) {
-        return new Destination(Set.of(topic), Optional.empty(), Optional.of(alias), Optional.empty());
+        Optional<String> filter =
+                Optional.of(alias).filter(declared -> !options().flag("outbox.neutral", true));
+        return new Destination(Set.of(topic), filter, Optional.of(alias), Optional.empty());
     }
 
     private ConnectorSettings options() {

@@ -246,8 +246,21 @@ class AuditGuessIT extends AuditedDatabase {
     }
 
     @Test
-    void theRowsOfACustomTransformStillExpire() throws Exception {
+    void aCustomTransformDoesNotLetTheRowsOfAbsentEventsExpire() throws Exception {
+        connector.putAll(Map.of("transforms", "outbox,enrich", "transforms.enrich.type", "com.example.Enrich"));
+        start();
+        deliver(2);
+        List<String> absent = write("order", 3);
+
+        assertThat(unverified()).containsExactlyInAnyOrderElementsOf(absent);
+        expireAllRows();
+        assertThat(database.query("SELECT id FROM outbox")).containsExactlyInAnyOrderElementsOf(absent);
+    }
+
+    @Test
+    void theRowsOfATransformThatIsDeclaredToDropEventsExpire() throws Exception {
         connector.putAll(Map.of("transforms", "outbox,sample", "transforms.sample.type", "com.example.Sample"));
+        connector.put("transforms.sample.outbox.neutral", "false");
         start();
         write("order", 3);
         settle();
