@@ -54,7 +54,7 @@ public final class BatchingSender {
         int batchBytes = backlog.add(bytes);
         try {
             if (sizing != null) {
-                sizing.field.raise(Math.min(batchBytes, sizing.link.largestBatch(bytes, growth.partitions())), bytes);
+                sizing.field.raise(sizing.link.limit(batchBytes, bytes, growth.partitions()), bytes);
             }
             return producer.send(record, (metadata, error) -> {
                 try {

@@ -15,8 +15,9 @@ class LinkSpeedTest {
     private static final int MAX_REQUEST = 1 << 20;
 
     private double bytesPerMilli;
+    private int readingsWithoutAnswer;
     private final LinkSpeed link = new LinkSpeed(
-            () -> bytesPerMilli,
+            () -> readingsWithoutAnswer-- > 0 ? Double.NaN : bytesPerMilli,
             new ProducerConfig(Map.of(
                     "bootstrap.servers", "localhost:9092",
                     "key.serializer", ByteArraySerializer.class,
@@ -27,16 +28,25 @@ class LinkSpeedTest {
     void aRequestTakesAtMostAThirdOfItsTimeout(double rate, int partitions, int largest) {
         bytesPerMilli = rate;
 
-        assertThat(link.largestBatch(100, partitions)).isEqualTo(largest);
+        assertThat(link.limit(MAX_REQUEST, 100, partitions)).isEqualTo(largest);
+    }
+
+    @ParameterizedTest
+    @CsvSource({"100000, 5, 100000", "100000, 1000, 0", "10000, 1, 0"})
+    void onlyABatchThatWouldGrowWaitsBrieflyForTheFirstAnswer(int wanted, int readings, int size) {
+        bytesPerMilli = 1_000;
+        readingsWithoutAnswer = readings;
+
+        assertThat(link.limit(wanted, 100, 1)).isEqualTo(size);
     }
 
     @Test
     void theLimitFollowsTheLinkWithinOneDefaultBatch() {
         bytesPerMilli = 1_000;
-        assertThat(link.largestBatch(16_384, 1)).isEqualTo(MAX_REQUEST);
+        assertThat(link.limit(MAX_REQUEST, 16_384, 1)).isEqualTo(MAX_REQUEST);
 
         bytesPerMilli = 1;
 
-        assertThat(link.largestBatch(100, 1)).isEqualTo(10_000);
+        assertThat(link.limit(MAX_REQUEST, 100, 1)).isEqualTo(10_000);
     }
 }
