@@ -98,7 +98,7 @@ class KafkaContinuityMatrixIT {
                             .withGivenPostgres(stack.stack().postgres())
                             .withWorkerSettings(profile.workerSettings()),
                     StartupProgress.SILENT)) {
-                incident.deployedTo(other, "renamed").assertGapAndRecover();
+                incident.deployedTo(other, "renamed").assertGapAndRecordMove();
             }
         }
     }

@@ -19,6 +19,8 @@ import java.util.List;
 import java.util.Map;
 import java.util.Set;
 import java.util.UUID;
+import java.util.regex.Matcher;
+import java.util.regex.Pattern;
 import java.util.stream.Collectors;
 
 import static io.outboxcdc.it.faults.OffsetCollection.SOON;
@@ -81,6 +83,25 @@ record KafkaIncident(LocalStack stack, Profile profile, String connector, Map<St
     /** The task fails, {@code status} says so, and the command in the message repairs it. */
     void assertGapAndRecover() throws SQLException {
         awaitSuspendedRetention();
+        assertGap();
+        recover().expect(0);
+        deliver(1);
+    }
+
+    /** A task of another Kafka cluster may be a stray copy, so nothing changes until the operator records the move. */
+    void assertGapAndRecordMove() throws SQLException {
+        assertGap();
+        assertThat(query("SELECT outbox_slots_behind(NULL) IS NULL")).isEqualTo("t");
+        CommandResult refusal = recover();
+        assertThat(refusal.exitCode()).as(refusal::text).isNotZero();
+        Matcher statement = Pattern.compile("UPDATE [^;]*moved_to[^;]*;").matcher(refusal.text());
+        assertThat(statement.find()).as(refusal::text).isTrue();
+        new OutboxTable(stack.postgres()).execute(statement.group());
+        recover().expect(0);
+        deliver(1);
+    }
+
+    private void assertGap() {
         await().atMost(SOON)
                 .untilAsserted(
                         () -> assertThat(failure()).contains("OFFSET_GAP:", "slot recover --connector " + connector));
@@ -88,8 +109,10 @@ record KafkaIncident(LocalStack stack, Profile profile, String connector, Map<St
         CommandResult status = outboxctl("status", "--connector", connector);
         assertThat(status.exitCode()).as(status::text).isNotZero();
         assertThat(status.text()).contains("OFFSET_GAP");
-        outboxctl("slot", "recover", "--connector", connector, "--yes").expect(0);
-        deliver(1);
+    }
+
+    private CommandResult recover() {
+        return outboxctl("slot", "recover", "--connector", connector, "--yes");
     }
 
     Admin admin() {

@@ -148,7 +148,7 @@ class LetterPrivacyIT extends OnSharedPipeline {
             connector = connector.with(setting.getKey(), setting.getValue());
         }
         connector.createTable(outbox, "jsonb");
-        outbox.execute("SELECT pg_drop_replication_slot('stock')");
+        outbox.execute("SELECT pg_drop_replication_slot('stock'); GRANT SELECT ON stock TO outbox_cdc");
         outbox.execute("INSERT INTO stock (aggregate_type, aggregate_id, event_type, payload)"
                 + " VALUES ('stock', '', 'Paid', '{\"card\": \"" + CARD + "\"}')");
         try {
