@@ -84,6 +84,9 @@ record KafkaIncident(LocalStack stack, Profile profile, String connector, Map<St
     void assertGapAndRecover() throws SQLException {
         awaitSuspendedRetention();
         assertGap();
+        CommandResult status = outboxctl("status", "--connector", connector);
+        assertThat(status.exitCode()).as(status::text).isNotZero();
+        assertThat(status.text()).contains("OFFSET_GAP");
         recover().expect(0);
         deliver(1);
     }
@@ -106,9 +109,6 @@ record KafkaIncident(LocalStack stack, Profile profile, String connector, Map<St
                 .untilAsserted(
                         () -> assertThat(failure()).contains("OFFSET_GAP:", "slot recover --connector " + connector));
         System.out.println(failure().lines().findFirst().orElse(""));
-        CommandResult status = outboxctl("status", "--connector", connector);
-        assertThat(status.exitCode()).as(status::text).isNotZero();
-        assertThat(status.text()).contains("OFFSET_GAP");
     }
 
     private CommandResult recover() {

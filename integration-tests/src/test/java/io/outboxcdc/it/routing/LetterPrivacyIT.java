@@ -143,6 +143,7 @@ class LetterPrivacyIT extends OnSharedPipeline {
                 .withDebeziumsClass()
                 .withDeadLetters()
                 .with("snapshot.mode", "initial")
+                .with(ROUTER + "snapshot.events", "route")
                 .with(ROUTER + "dead.letter.topic", "stock-dead");
         for (Map.Entry<String, String> setting : masking().entrySet()) {
             connector = connector.with(setting.getKey(), setting.getValue());
