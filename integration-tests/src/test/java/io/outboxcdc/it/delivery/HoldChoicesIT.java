@@ -51,7 +51,7 @@ class HoldChoicesIT extends OperatedPipeline {
         delivered(OutboxRow.of("customer"));
         assertThat(topics.idsOf(topic)).containsExactly(first);
 
-        kafka().configure(topic, "max.message.bytes", "1000000");
+        kafka().configure(topic, "max.message.bytes", "1048588");
         connect().restart("outbox", false); // the task would learn the new limit only after a while
         run(0, "deadletters redrive --yes " + refused);
 

@@ -11,6 +11,7 @@ import io.outboxcdc.pipeline.model.Pipeline;
 import io.outboxcdc.pipeline.operation.OperationException;
 import io.outboxcdc.pipeline.postgres.DatabaseAddress;
 import io.outboxcdc.pipeline.postgres.Sql;
+import io.outboxcdc.pipeline.postgres.SqlErrors;
 import io.outboxcdc.pipeline.postgres.catalog.Catalog;
 import io.outboxcdc.pipeline.postgres.catalog.CatalogReader;
 import io.outboxcdc.pipeline.postgres.catalog.CatalogTable;
@@ -123,8 +124,10 @@ final class DatabaseReview {
 
     private Finding unreadable(SQLException e) {
         String problem = "cannot read PostgreSQL at " + database + ": " + e.getMessage();
-        return Finding.error(
-                "DATABASE", "server", problem, "Correct --jdbc-url, or omit it to skip the database checks.");
+        String fix = SqlErrors.lacksPrivilege(e)
+                ? "Connect as the outbox's owner, or as a member of its monitor role (by default outbox_monitor)."
+                : "Correct --jdbc-url, or omit it to skip the database checks.";
+        return Finding.error("DATABASE", "server", problem, fix);
     }
 
     private List<Finding> passed(Connection connection, SlotContext context) throws SQLException {
