@@ -16,13 +16,10 @@ updates:
         update-types: [minor, patch]
     ignore:
       - dependency-name: 'io.outboxcdc:*'
-      # Later versions need Java 21.
-      - dependency-name: io.debezium:debezium-testing-testcontainers
-        versions: ['[3.0,)']
-      - dependency-name: org.jooq:jooq
-        versions: ['[3.20,)']
-      - dependency-name: com.google.errorprone:error_prone_core
-        versions: ['[2.43,)']
+      # pom.xml has the reasons.
+      - dependency-name: net.jqwik:jqwik
+        versions: ['[1.10,)']
+      - dependency-name: io.strimzi:api
 
   - package-ecosystem: github-actions
     directories: [/, /.github/actions/*]

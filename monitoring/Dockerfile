@@ -1,9 +1,9 @@
 # The slot monitor, with outboxctl beside it. Build it from the project's root:
 #   mvn -Dquick -DskipTests package
 #   docker build -f monitoring/Dockerfile -t outbox-monitor .
-# With --build-arg MAVEN_IMAGE=maven:3.9-eclipse-temurin-17-noble, Docker runs Maven itself.
+# With --build-arg MAVEN_IMAGE=maven:3.10-eclipse-temurin-25-noble, Docker runs Maven itself.
 # The base image needs glibc, for the native library that reads zstd-compressed topics.
-ARG JAVA_IMAGE=eclipse-temurin:21-jre-noble
+ARG JAVA_IMAGE=eclipse-temurin:25-jre-noble
 ARG MAVEN_IMAGE=
 
 # These two stages are the same in smt-outbox-router/Dockerfile and monitoring/Dockerfile, so Docker runs Maven once for both.

@@ -79,7 +79,6 @@
     <dependency>
       <groupId>tools.jackson.core</groupId>
       <artifactId>jackson-databind</artifactId>
-      <version>${jackson3.version}</version>
       <scope>provided</scope>
     </dependency>
     <dependency>

@@ -13,6 +13,7 @@
   <description>The installation scripts, rendered with a pipeline's names and applied over JDBC.</description>
 
   <properties>
+    <maven.compiler.release>${worker.java.release}</maven.compiler.release>
     <library.skip>false</library.skip>
     <library.module>outbox.sql</library.module>
     <flatten.mode>ossrh</flatten.mode>

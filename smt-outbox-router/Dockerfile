@@ -1,8 +1,8 @@
 # A Kafka Connect worker with Debezium's PostgreSQL connector and the outbox router. Build it from the project's root:
 #   mvn -Dquick -DskipTests package -pl smt-outbox-router
 #   docker build -f smt-outbox-router/Dockerfile -t outbox-connect .
-# With --build-arg MAVEN_IMAGE=maven:3.9-eclipse-temurin-17-noble, Docker runs Maven itself.
-ARG KAFKA_IMAGE=apache/kafka:4.3.2
+# With --build-arg MAVEN_IMAGE=maven:3.10-eclipse-temurin-25-noble, Docker runs Maven itself.
+ARG KAFKA_IMAGE=apache/kafka:4.4.0
 ARG MAVEN_IMAGE=
 
 # These two stages are the same in smt-outbox-router/Dockerfile and monitoring/Dockerfile, so Docker runs Maven once for both.

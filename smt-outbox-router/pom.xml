@@ -13,6 +13,7 @@
   <description>The Kafka Connect transform, converter and connector class, and the plugin archive that holds them beside Debezium's connector.</description>
 
   <properties>
+    <maven.compiler.release>${worker.java.release}</maven.compiler.release>
     <library.skip>false</library.skip>
     <library.module>smt.outbox.router</library.module>
     <flatten.mode>ossrh</flatten.mode>

@@ -22,12 +22,13 @@ jobs:
         - docker:/var/cache/outbox/outbox-cdc/docker # The engine cannot keep its layers on the container's own.
     timeout-minutes: 360
     steps:
-      - run: apt-get update && apt-get install -y --no-install-recommends git ca-certificates bzip2
+      - run: apt-get update && apt-get install -y --no-install-recommends git ca-certificates curl libatomic1 bzip2
       - uses: actions/checkout@v5
         with:
           fetch-depth: 0 # The compatibility tests read earlier releases from the history.
           persist-credentials: false
       - run: git config --global --add safe.directory "$GITHUB_WORKSPACE"
+      - uses: ./.github/actions/toolchain
       - uses: ./.github/actions/cache
       - uses: mamba-org/setup-micromamba@v2
       - run: >-
@@ -56,11 +57,8 @@ jobs:
       - uses: actions/checkout@v5
         with:
           persist-credentials: false
-      - uses: actions/setup-java@v5
-        with:
-          distribution: temurin
-          java-version: 17
-          cache: maven
+      - uses: ./.github/actions/toolchain
+      - uses: ./.github/actions/cache
       - run: mvn verify -Pdocker
       - if: failure()
         uses: actions/upload-artifact@v4

@@ -19,11 +19,7 @@ jobs:
         with:
           fetch-depth: 0 # The script clones this checkout.
           persist-credentials: false
-      - uses: actions/setup-java@v5
-        with:
-          distribution: temurin
-          java-version: 17
-          cache: maven
+      - uses: ./.github/actions/toolchain
       - run: dist/build-release "$RUNNER_TEMP/release" "$GITHUB_REF_NAME"
       - uses: actions/upload-artifact@v4
         with:

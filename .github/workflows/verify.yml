@@ -17,12 +17,13 @@ jobs:
       options: --init # Tests kill servers, whose children must be reaped.
     timeout-minutes: 90
     steps:
-      - run: apt-get update && apt-get install -y --no-install-recommends git ca-certificates
+      - run: apt-get update && apt-get install -y --no-install-recommends git ca-certificates curl libatomic1
       - uses: actions/checkout@v5
         with:
           fetch-depth: 0 # The compatibility tests read earlier releases from the history.
           persist-credentials: false
       - run: git config --global --add safe.directory "$GITHUB_WORKSPACE"
+      - uses: ./.github/actions/toolchain
       - uses: ./.github/actions/cache
       - run: .ci/run --without-containers
       - if: failure()
@@ -39,11 +40,8 @@ jobs:
       - uses: actions/checkout@v5
         with:
           persist-credentials: false
-      - uses: actions/setup-java@v5
-        with:
-          distribution: temurin
-          java-version: 17
-          cache: maven
+      - uses: ./.github/actions/toolchain
+      - uses: ./.github/actions/cache
       - run: mvn -B -ntp verify -Pdocker '-Dit.groups=docker & ci'
       - if: failure()
         uses: actions/upload-artifact@v4

@@ -16,7 +16,7 @@
   <properties>
     <!-- The broker's version differs from that of the clients and the worker: see docs/internals/design-choices.md#kafka-transactions. -->
     <kafka.version>${kafka-broker.version}</kafka.version>
-    <scala.version>2.13.17</scala.version>
+    <scala.version>2.13.18</scala.version>
     <sbom.skip>false</sbom.skip>
   </properties>
 

@@ -16,6 +16,7 @@
   <description>A saga over the outbox and inbox: place an order, reserve stock, and release it on cancellation.</description>
 
   <properties>
+    <java.version>25</java.version>
     <outbox.version>0.12.0</outbox.version>
   </properties>
 

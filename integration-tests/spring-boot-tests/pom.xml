@@ -17,7 +17,6 @@
     <!-- Spring Boot's versions. An imported BOM does not override what the parent manages. -->
     <spring.version>${spring-boot.framework.version}</spring.version>
     <slf4j.version>2.0.20</slf4j.version>
-    <kafka.version>4.4.0</kafka.version>
     <flyway.version>12.11.0</flyway.version>
     <!-- Only -Pfull has Kotlin on the class path, but the compiled class stays in target. -->
     <it.unloadable>**/KotlinIT*</it.unloadable>
@@ -212,7 +211,7 @@
         <!-- The example resolves the libraries from the local repository, as after mvn install. -->
         <groupId>org.apache.maven.plugins</groupId>
         <artifactId>maven-invoker-plugin</artifactId>
-        <version>3.9.1</version>
+        <version>3.11.0</version>
         <executions>
           <execution>
             <phase>${it.install.phase}</phase>
@@ -244,7 +243,7 @@
     <profile>
       <id>full</id>
       <properties>
-        <kotlin.version>2.4.21</kotlin.version>
+        <kotlin.version>2.5.0</kotlin.version>
         <it.unloadable>none</it.unloadable>
         <!-- The daemon would outlive the build by 30 minutes. -->
         <kotlin.compiler.daemon>false</kotlin.compiler.daemon>
@@ -289,7 +288,7 @@
                   <goal>test-compile</goal>
                 </goals>
                 <configuration>
-                  <jvmTarget>17</jvmTarget>
+                  <jvmTarget>25</jvmTarget>
                   <sourceDirs>
                     <sourceDir>src/test/kotlin</sourceDir>
                   </sourceDirs>

@@ -1,9 +1,10 @@
-FROM outbox-standin/java:local
+FROM outbox-standin/debian:local
 
+# Java 21 shows that the plugin runs on a worker with an older JVM than the programs need.
 # The official image is Alpine, whose commands are BusyBox's. Its C library, musl, is not imitated.
 # Debian's build of BusyBox omits "find -delete", which Alpine's has.
 RUN apt-get update -qq \
-    && DEBIAN_FRONTEND=noninteractive apt-get install -y -qq --no-install-recommends busybox \
+    && DEBIAN_FRONTEND=noninteractive apt-get install -y -qq --no-install-recommends busybox openjdk-21-jre-headless \
     && rm -rf /var/lib/apt/lists/* /var/cache/apt/* \
     && busybox --install -s /usr/local/bin \
     && rm /usr/local/bin/find

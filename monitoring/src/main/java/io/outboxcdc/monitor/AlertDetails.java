@@ -43,7 +43,7 @@ record AlertDetails(Set<String> secrets, Duration writerAge, Map<String, String>
         SlotDetails slotDetails = new SlotDetails(sample, measurements);
         DatabaseDetails databaseDetails = new DatabaseDetails(sample, upkeep, writerAge);
         return new AlertEngine.Details() {
-            /** Diagnoses a firing alert or, if its condition has ended, describes the current state. */
+            // Diagnoses a firing alert or, if its condition has ended, describes the current state.
             @Override
             public Diagnosis of(AlertRule rule, Map<String, String> labels, boolean ended) {
                 Diagnosis diagnosis = clusterDetails(sample, labels)

@@ -12,7 +12,6 @@ import java.util.List;
 import java.util.Optional;
 import java.util.TreeSet;
 import java.util.concurrent.Executors;
-import java.util.concurrent.Future;
 import java.util.concurrent.ScheduledExecutorService;
 import java.util.concurrent.TimeUnit;
 
@@ -52,7 +51,7 @@ public final class DiscoveringMonitor implements AutoCloseable {
         discovery.searchNow();
         DiscoveringMonitor running = new DiscoveringMonitor(discovery);
         long millis = given.sampleInterval().toMillis();
-        Future<?> unused = running.timer.scheduleWithFixedDelay(running::search, millis, millis, TimeUnit.MILLISECONDS);
+        var _ = running.timer.scheduleWithFixedDelay(running::search, millis, millis, TimeUnit.MILLISECONDS);
         return running;
     }
 

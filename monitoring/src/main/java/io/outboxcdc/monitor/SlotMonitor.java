@@ -175,7 +175,7 @@ public final class SlotMonitor implements AutoCloseable {
         monitor.upkeep.start();
         monitor.audits.start();
         monitor.recoveries.start();
-        var unused = monitor.loop.scheduleAtFixedRate(
+        var _ = monitor.loop.scheduleAtFixedRate(
                 monitor::tick, 0, configuration.sampleInterval().toMillis(), TimeUnit.MILLISECONDS);
         return monitor;
     }

@@ -23,7 +23,8 @@ record ContainerRules(
             "remove @RetryableTopic, or exclude its topics from the RetryTopicConfiguration, and use outbox.inbox.retry.*";
 
     /** @param config the settings of the Kafka consumer that is about to be created */
-    @SuppressWarnings({"deprecation", "removal"}) // A container still uses the older kind of transaction manager.
+    // The error handler must be our instance. A container still uses the older kind of transaction manager.
+    @SuppressWarnings({"ReferenceEquality", "deprecation", "removal"})
     void check(Map<String, Object> config) {
         Set<String> problems = new LinkedHashSet<>();
         ListenerRules.checkConsumer(config, problems);

@@ -14,6 +14,7 @@ import java.util.WeakHashMap;
  * Refuses to write an event object that is already an event, because the copy would get a new id and pass every inbox. Ignoring
  * the second write would lose its headers, and the event itself after a rollback to a savepoint.
  */
+@SuppressWarnings("ReferenceEquality") // Two equal events are still two events.
 final class EventOrigins {
 
     /** The payload that this thread's inbox listener is handling. */

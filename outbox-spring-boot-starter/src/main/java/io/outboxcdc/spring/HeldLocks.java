@@ -45,6 +45,7 @@ final class HeldLocks {
     }
 
     /** Throws if another transaction of this thread holds one of the locks that {@code transaction} is about to take. */
+    @SuppressWarnings("ReferenceEquality") // A holder stands for one transaction.
     static void requireNoSelfWait(ConnectionHolder transaction, AggregateLocks wanted) throws SQLException {
         Map<ConnectionHolder, HeldLocks> open = OF_THREAD.get();
         if (open == null) {

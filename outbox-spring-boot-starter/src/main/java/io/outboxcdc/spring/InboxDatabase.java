@@ -71,6 +71,7 @@ record InboxDatabase(DataSource dataSource, PlatformTransactionManager manager) 
         return managers.size() == 1 ? Optional.of(managers.get(0)) : Optional.empty();
     }
 
+    @SuppressWarnings("ReferenceEquality") // Spring binds a connection to one instance.
     private static boolean manages(PlatformTransactionManager manager, DataSource source) {
         return sourceOf(manager).map(TransactionTracker::resourceKey).orElse(null)
                 == TransactionTracker.resourceKey(source);

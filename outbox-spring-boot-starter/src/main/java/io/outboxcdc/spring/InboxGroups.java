@@ -119,7 +119,7 @@ final class InboxGroups implements DisposableBean {
 
     @SuppressWarnings("try") // The trace is only closed.
     private static void forget(InboxRetention claims, InboxDispatcher dispatcher) throws SQLException {
-        try (MessageTrace ignored = MessageTrace.unsampled(dispatcher)) {
+        try (MessageTrace _ = MessageTrace.unsampled(dispatcher)) {
             claims.forget();
         }
     }
@@ -127,7 +127,7 @@ final class InboxGroups implements DisposableBean {
     /** Also counts while the listeners are stopped, because other instances store messages too. A failure is then not worth a warning. */
     @SuppressWarnings("try") // The trace is only closed.
     private static void count(Group group) {
-        try (MessageTrace ignored = MessageTrace.unsampled(group.dispatcher())) {
+        try (MessageTrace _ = MessageTrace.unsampled(group.dispatcher())) {
             group.stored().refresh();
         } catch (RuntimeException e) {
             if (group.dispatcher().isActive()) {

@@ -45,6 +45,7 @@ final class InboxHealth implements FactoryBean<Object> {
     }
 
     @Override
+    @SuppressWarnings("ReferenceEquality") // A proxy equals only itself.
     public Object getObject() {
         InvocationHandler indicator = (proxy, method, arguments) -> switch (method.getName()) {
             case "equals" -> proxy == arguments[0];

@@ -59,7 +59,8 @@ final class InterceptingHandler implements RecordHandler {
     }
 
     /** A stand-in consumer for retries, whose thread must not use the container's consumer. */
-    @SuppressWarnings("removal") // Kafka has no other way to create the metadata.
+    // Kafka has no other way to create the metadata, and a proxy equals only itself.
+    @SuppressWarnings({"removal", "ReferenceEquality"})
     private static Consumer<?, ?> detached(String group) {
         InvocationHandler answers = (proxy, method, arguments) -> switch (method.getName()) {
             case "groupMetadata" -> new ConsumerGroupMetadata(group);

@@ -28,6 +28,7 @@ record TransactionRules(ListableBeanFactory beans, PlatformTransactionManager in
             TransactionDefinition.PROPAGATION_NEVER, "NEVER");
 
     /** Adds settings with which an effect can be applied twice to {@code unsafe}, and those without effect to {@code ignored}. */
+    @SuppressWarnings("ReferenceEquality") // It must be the same bean.
     void check(ListenerMethod method, Collection<String> unsafe, Collection<String> ignored) {
         TransactionAttribute attribute = new AnnotationTransactionAttributeSource(false)
                 .getTransactionAttribute(method.method(), method.beanClass());

@@ -7,6 +7,7 @@ import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.ValueSource;
 
 import java.io.IOException;
+import java.nio.charset.Charset;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -42,7 +43,8 @@ class ConfigurationFileTest {
     @ParameterizedTest
     @ValueSource(strings = {"UTF-16", "x-UTF-16LE-BOM"})
     void utf16WithAByteOrderMarkIsRead(String charset) throws Exception {
-        assertThat(read("name=Zürich\r\n".getBytes(charset)).entries()).containsExactly(Map.entry("name", "Zürich"));
+        assertThat(read("name=Zürich\r\n".getBytes(Charset.forName(charset))).entries())
+                .containsExactly(Map.entry("name", "Zürich"));
     }
 
     @Test
@@ -53,7 +55,7 @@ class ConfigurationFileTest {
     @ParameterizedTest
     @CsvSource({"ISO-8859-1, line 2", "UTF-16LE, line 1", "UTF-16BE, line 1", "X-UTF-32LE-BOM, line 1"})
     void anotherEncodingIsRefusedWithItsLine(String charset, String line) {
-        assertThatThrownBy(() -> read("one=1\nname=Zürich\n".getBytes(charset)))
+        assertThatThrownBy(() -> read("one=1\nname=Zürich\n".getBytes(Charset.forName(charset))))
                 .isInstanceOf(ConfigurationException.class)
                 .hasMessageContainingAll(line, "save it as UTF-8")
                 .hasMessageNotContaining("rich");

@@ -27,7 +27,7 @@ public final class Confirmation {
     }
 
     /** Returns if the operator agrees to the plan that was just printed, and fails the command otherwise. */
-    @SuppressWarnings("SystemConsoleNull") // Java 17 has no Console.isTerminal().
+    @SuppressWarnings("SystemConsoleNull") // Java 25 returns null without a terminal, unlike Java 22 to 24.
     public void require() {
         if (yes) {
             return;

@@ -12,6 +12,7 @@ import org.junit.jupiter.params.provider.CsvSource;
 import java.io.IOException;
 import java.io.PrintWriter;
 import java.io.StringWriter;
+import java.nio.charset.Charset;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.HashMap;
@@ -66,7 +67,9 @@ class DeployCommandTest {
     @ParameterizedTest
     @CsvSource({"UTF-8,30", "UTF-16LE,30s", "UTF-16BE,PT1M"})
     void filesFromWindowsAndAnyDurationAreAccepted(String charset, String wait) throws IOException {
-        Path file = Files.write(folder.resolve("saved.json"), ("\uFEFF" + Files.readString(SHIPPED)).getBytes(charset));
+        Path file = Files.write(
+                folder.resolve("saved.json"),
+                ("\uFEFF" + Files.readString(SHIPPED)).getBytes(Charset.forName(charset)));
 
         assertThat(deploy(file, "--dry-run", "--wait", wait)).as("%s", err).isZero();
     }

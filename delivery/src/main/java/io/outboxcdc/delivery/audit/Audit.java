@@ -164,8 +164,7 @@ public final class Audit {
             if (window.isEmpty() || !compare(store, scope, log, window.get(), LogLoss.NONE, routedSince)) {
                 LogLoss loss = LogLoss.find(connection, store.findings().home(), name, log, topics);
                 // The loss may have stopped the connector, so its rows cannot wait for the next window.
-                Window rows =
-                        window.orElse(new Window(history, Mark.of(connection, history.get(history.size() - 1)), false));
+                Window rows = window.orElse(new Window(history, Mark.of(connection, history.getLast()), false));
                 if (!loss.isEmpty()
                         && (window.isPresent() || !loss.equals(compared))
                         && compare(store, scope, log, rows, loss, routedSince)) {

@@ -54,13 +54,13 @@ public record ChangedPublication(Connection connection, DatabaseAddress database
                 new PublicationComparison(database, pipeline, slot, kafka, new ProgressLog(err));
         ComparisonResult result = comparison.since(since.get());
         String prefix = "warning: the publication of slot " + slot + " was changed, and ";
-        if (result instanceof ComparisonResult.Complete complete) {
-            comparison.record(complete);
-        } else if (result instanceof ComparisonResult.Missing missing) {
-            err.println(prefix + "Kafka lacks " + Words.count(missing.events(), "event")
-                    + ". Run outboxctl slot recover for its connector.");
-        } else if (result instanceof ComparisonResult.Undecided undecided) {
-            err.println(prefix + "the comparison with Kafka is undecided: " + undecided.reason());
+        switch (result) {
+            case ComparisonResult.Complete complete -> comparison.record(complete);
+            case ComparisonResult.Missing(long events) ->
+                err.println(prefix + "Kafka lacks " + Words.count(events, "event")
+                        + ". Run outboxctl slot recover for its connector.");
+            case ComparisonResult.Undecided(String reason) ->
+                err.println(prefix + "the comparison with Kafka is undecided: " + reason);
         }
     }
 }

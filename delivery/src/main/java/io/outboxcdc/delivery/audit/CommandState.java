@@ -87,6 +87,6 @@ record CommandState(AuditStore store, boolean monitored) {
     }
 
     private static long lastXid(List<Checkpoint> history) {
-        return history.isEmpty() ? 0 : history.get(history.size() - 1).xid();
+        return history.isEmpty() ? 0 : history.getLast().xid();
     }
 }

@@ -36,7 +36,7 @@ record Window(List<Checkpoint> history, Mark end, boolean sweep) {
     }
 
     Checkpoint previous() {
-        return history.get(history.size() - 1);
+        return history.getLast();
     }
 
     Checkpoint lastComplete() {

@@ -111,7 +111,7 @@ record WindowRows(AuditStore store, AuditScope scope, Window window, LogLoss los
             MappedTable partition = new MappedTable(outbox.id(), name, outbox.router(), outbox.columns());
             rows.add(new Rows(partition, isReleased, facts, NO_REPLAYS, publishedAt));
         }
-        return rows;
+        return List.copyOf(rows);
     }
 
     /** The SQL condition on a finding that its event was released, and assigned to this window. */

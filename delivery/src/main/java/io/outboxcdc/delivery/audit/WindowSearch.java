@@ -115,7 +115,7 @@ final class WindowSearch implements AutoCloseable {
      */
     private List<ConsumerRecord<byte[], byte[]>> takeBatch(
             Range range, List<ConsumerRecord<byte[], byte[]>> batch, List<Route> openRoutes) throws SQLException {
-        lastRead.put(range.partition(), LogPositions.Entry.after(batch.get(batch.size() - 1)));
+        lastRead.put(range.partition(), LogPositions.Entry.after(batch.getLast()));
         // An earlier batch proves nothing, because the log may be truncated between fetches.
         intact.remove(range.partition());
         if (previousEnds.hasLastRecordIn(range, batch)) {

@@ -191,6 +191,6 @@ public record Checkpoints(List<StoredCheckpoint> all) {
     }
 
     private StoredCheckpoint last() {
-        return all.get(all.size() - 1);
+        return all.getLast();
     }
 }

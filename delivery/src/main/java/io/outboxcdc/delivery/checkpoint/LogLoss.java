@@ -69,7 +69,7 @@ public record LogLoss(LogPositions lost, long since, long until, LogPositions st
                 return new LogLoss(lost, Math.max(xid, last - Transactions.MAX_AGE), last, starts.within(lost), ends);
             }
         }
-        long first = Math.max(newestFirst.get(newestFirst.size() - 1), last - Transactions.MAX_AGE);
+        long first = Math.max(newestFirst.getLast(), last - Transactions.MAX_AGE);
         return new LogLoss(lost, first, last, LogPositions.NONE, LogPositions.NONE);
     }
 

@@ -125,7 +125,7 @@ public final class VerifiedHistory {
         }
         stretches.add(
                 new Stretch((xact, created) -> checkpoints.sinceLast(xact), checkpoints.starts(), Optional.empty()));
-        return stretches;
+        return List.copyOf(stretches);
     }
 
     /** Joins adjacent stretches, to keep the condition short. */
@@ -155,7 +155,7 @@ public final class VerifiedHistory {
     private static Stretch backdated(List<StoredCheckpoint> unswept) {
         NavigableMap<Long, Instant> windows = new TreeMap<>();
         unswept.forEach(each -> windows.put(each.xid(), each.takenAt()));
-        Stretch all = between(unswept.get(0), unswept.get(unswept.size() - 1));
+        Stretch all = between(unswept.getFirst(), unswept.getLast());
         return new Stretch(
                 (xact, created) -> all.contains().apply(xact, created) + " AND "
                         + Backdating.skipped(Transactions.full(xact), created, windows),

@@ -68,7 +68,7 @@ final class Sightings {
         }
         List<Position> positions = new ArrayList<>(otherLanes.values());
         positions.add(firstEvent);
-        return positions;
+        return List.copyOf(positions);
     }
 
     private static Position earlier(@Nullable Position one, Position other) {

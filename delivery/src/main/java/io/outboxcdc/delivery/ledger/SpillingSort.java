@@ -77,7 +77,7 @@ final class SpillingSort<T> implements AutoCloseable {
             return order.sort(current).iterator();
         }
         spill();
-        int buffer = Math.max(MIN_BUFFER_BYTES, Math.min(MAX_BUFFER_BYTES, MERGE_BYTES / runs.size()));
+        int buffer = Math.clamp(MERGE_BYTES / runs.size(), MIN_BUFFER_BYTES, MAX_BUFFER_BYTES);
         PriorityQueue<Cursor> heads = new PriorityQueue<>(runs.size());
         runs.forEach(run -> heads.add(new Cursor(run, buffer)));
         return new Merge(heads);

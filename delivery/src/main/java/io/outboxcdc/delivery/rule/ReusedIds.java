@@ -51,7 +51,7 @@ public final class ReusedIds {
                 "ID_REUSED: Kafka has another, earlier event under " + (ids.size() == MAX_KEPT ? "at least " : "")
                         + Words.count(ids.size(), "id") + " of the outbox: "
                         + ranges.stream().limit(MAX_SHOWN).collect(Collectors.joining(", "))
-                        + (ranges.size() > MAX_SHOWN ? " and others up to " + ranges.get(ranges.size() - 1) : "")
+                        + (ranges.size() > MAX_SHOWN ? " and others up to " + ranges.getLast() : "")
                         + ". Consumers that deduplicate on the id header drop the newer events."
                         + " See docs/how-to/recover-and-fail-over.md#reused-ids.");
     }

@@ -49,12 +49,12 @@ public enum DeliveryState {
         if ((state == MISSING || state == ELSEWHERE) && rows.published().isPresent()) {
             state = Sql.isTrue(connection, rows.published().get()) ? RELAYED : RELAYING;
         }
-        if (state == MISSING) {
-            requireOfThisDatabase(connection, slots);
-        } else if (state == RELAYING) {
-            progress.say("waiting for the relay");
-        } else if (state == BEHIND) {
-            progress.say("waiting for slot " + String.join(", ", slots) + " to confirm " + rows.position());
+        switch (state) {
+            case MISSING -> requireOfThisDatabase(connection, slots);
+            case RELAYING -> progress.say("waiting for the relay");
+            case BEHIND ->
+                progress.say("waiting for slot " + String.join(", ", slots) + " to confirm " + rows.position());
+            default -> {}
         }
         return state;
     }

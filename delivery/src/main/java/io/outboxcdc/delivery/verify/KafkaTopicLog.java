@@ -240,7 +240,7 @@ public final class KafkaTopicLog implements TopicLog {
                     .all()
                     .get()
                     .forEach((partition, last) -> ends.put(partition, last.offset()));
-            return ends;
+            return Map.copyOf(ends);
         } catch (ExecutionException e) {
             List<String> offline = awaited.stream()
                     .map(TopicPartition::topic)

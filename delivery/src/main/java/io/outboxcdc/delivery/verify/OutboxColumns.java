@@ -44,13 +44,13 @@ record OutboxColumns(MappedTable mapped, boolean commitTimes, boolean validatesI
         if (sinceCommit) {
             columns.add("xmin");
         }
-        if (order instanceof OrderSource.CommitTime) {
-            columns.addAll(List.of("xmin", "xmax", "cmin"));
-        } else if (order instanceof OrderSource.Column counter) {
-            columns.add(counter.column());
-        } else if (order instanceof OrderSource.Member member) {
-            columns.add(member.column());
-        }
+        columns.addAll(
+                switch (order) {
+                    case OrderSource.CommitTime _ -> List.of("xmin", "xmax", "cmin");
+                    case OrderSource.Column counter -> List.of(counter.column());
+                    case OrderSource.Member member -> List.of(member.column());
+                    case OrderSource.None _ -> List.of();
+                });
         if (mapped.hasRelayColumns()) {
             columns.add("published_at");
         }
@@ -113,30 +113,31 @@ record OutboxColumns(MappedTable mapped, boolean commitTimes, boolean validatesI
     }
 
     private String sequence(OrderSource order) {
-        if (order instanceof OrderSource.CommitTime) {
+        return switch (order) {
             // A delete or row lock may have overwritten the command number.
-            return "CASE WHEN xmax::text = '0' THEN"
-                    + " (date_part('epoch', pg_xact_commit_timestamp(xmin)) * 1000000)::bigint END, cmin::text::bigint";
+            case OrderSource.CommitTime _ ->
+                "CASE WHEN xmax::text = '0' THEN"
+                        + " (date_part('epoch', pg_xact_commit_timestamp(xmin)) * 1000000)::bigint END, cmin::text::bigint";
+            case OrderSource.Column(String name) ->
+                counter(TableName.quote(column(name).name()) + "::text");
+            case OrderSource.Member member -> counter(text(member));
+            case OrderSource.None _ -> "NULL::bigint, 0";
+        };
+    }
+
+    private String text(OrderSource.Member member) {
+        String path = member.path().stream().map(Sql::literal).collect(Collectors.joining(", "));
+        String column = TableName.quote(member.column());
+        String type = column(member.column()).type();
+        if (type.equals("bytea")) {
+            throw new CannotVerifyException(
+                    "--order-by points into column %s of table %s, which is bytea. Use a JSON or text column, a counter, or commit-time."
+                            .formatted(column, table()));
         }
-        if (order instanceof OrderSource.Column counter) {
-            return counter(TableName.quote(column(counter.column()).name()) + "::text");
-        }
-        if (order instanceof OrderSource.Member member) {
-            String path = member.path().stream().map(Sql::literal).collect(Collectors.joining(", "));
-            String column = TableName.quote(member.column());
-            String type = column(member.column()).type();
-            if (type.equals("bytea")) {
-                throw new CannotVerifyException(
-                        "--order-by points into column %s of table %s, which is bytea. Use a JSON or text column, a counter, or commit-time."
-                                .formatted(column, table()));
-            }
-            String value = "(%s::jsonb #>> ARRAY[%s])".formatted(column, path);
-            return counter(
-                    validatesInput && !"jsonb".equals(type)
-                            ? "(CASE WHEN pg_input_is_valid(%s::text, 'jsonb') THEN %s END)".formatted(column, value)
-                            : value);
-        }
-        return "NULL::bigint, 0";
+        String value = "(%s::jsonb #>> ARRAY[%s])".formatted(column, path);
+        return validatesInput && !"jsonb".equals(type)
+                ? "(CASE WHEN pg_input_is_valid(%s::text, 'jsonb') THEN %s END)".formatted(column, value)
+                : value;
     }
 
     private static String counter(String text) {

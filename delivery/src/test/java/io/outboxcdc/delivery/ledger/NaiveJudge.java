@@ -41,7 +41,7 @@ final class NaiveJudge {
             if (missing > 0) {
                 Row oldest = own.stream()
                         .filter(Row::selected)
-                        .min(Comparator.comparing(Row::createdAt))
+                        .min(Comparator.comparingLong(Row::createdAt))
                         .orElseThrow();
                 put(found, unseen(oldest, settlement), id, missing);
             }

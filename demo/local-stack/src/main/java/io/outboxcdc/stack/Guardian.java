@@ -11,7 +11,6 @@ import java.util.Arrays;
 import java.util.List;
 import java.util.Optional;
 import java.util.Set;
-import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ConcurrentHashMap;
 
 /**
@@ -103,7 +102,7 @@ final class Guardian implements AutoCloseable {
             Process process = builder.command(command).start();
             alive.add(process);
             watch(process.pid(), killSignal);
-            CompletableFuture<Void> unused = process.onExit().thenRun(() -> {
+            var _ = process.onExit().thenRun(() -> {
                 alive.remove(process);
                 forget(process.pid(), killSignal);
             });

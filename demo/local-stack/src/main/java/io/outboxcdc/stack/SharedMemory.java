@@ -27,7 +27,7 @@ public final class SharedMemory {
             if (lines.size() > LINE) {
                 List<String> keyAndId =
                         SPACE.splitAsStream(lines.get(LINE).strip()).toList();
-                SilentProcess.run(List.of("ipcrm", "-m", keyAndId.get(keyAndId.size() - 1)));
+                SilentProcess.run(List.of("ipcrm", "-m", keyAndId.getLast()));
             }
         } catch (IOException e) {
             // Without ipcrm, a segment of 56 bytes leaks, which is harmless.

@@ -84,6 +84,7 @@ public final class EventReader implements AutoCloseable {
         ended.join();
     }
 
+    @SuppressWarnings("UndefinedEquals") // Each request is its own key.
     private void run(Properties client, Consumer<ArrivedEvent> listener) {
         Map<CompletableFuture<Void>, BooleanSupplier> ends = new WeakHashMap<>();
         try (follower) {

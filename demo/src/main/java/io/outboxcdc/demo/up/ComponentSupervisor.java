@@ -42,6 +42,7 @@ record ComponentSupervisor(Map<String, StackProcess> parts, PrintWriter out, Pri
         out.println(name + "=" + part.pid());
     }
 
+    @SuppressWarnings("ReferenceEquality") // Each part has one instance.
     private boolean allBeforeRun(StackProcess part) {
         return parts.values().stream().takeWhile(before -> before != part).allMatch(StackProcess::isAlive);
     }

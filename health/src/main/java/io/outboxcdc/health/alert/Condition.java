@@ -80,17 +80,15 @@ public sealed interface Condition {
 
     default Set<Metric> metrics() {
         Set<Metric> found = new LinkedHashSet<>();
-        if (this instanceof Compare compare) {
-            found.add(compare.metric());
-        } else if (this instanceof InState) {
-            found.add(Metric.STATE);
-        } else if (this instanceof All all) {
-            all.parts().forEach(part -> found.addAll(part.metrics()));
-        } else if (this instanceof Unless unless) {
-            found.addAll(unless.condition().metrics());
-            found.addAll(unless.exception().metrics());
-        } else if (this instanceof Any any) {
-            any.parts().forEach(part -> found.addAll(part.metrics()));
+        switch (this) {
+            case Compare compare -> found.add(compare.metric());
+            case InState _ -> found.add(Metric.STATE);
+            case All(List<Condition> parts) -> parts.forEach(part -> found.addAll(part.metrics()));
+            case Any(List<Condition> parts) -> parts.forEach(part -> found.addAll(part.metrics()));
+            case Unless(Condition condition, Condition exception) -> {
+                found.addAll(condition.metrics());
+                found.addAll(exception.metrics());
+            }
         }
         return found;
     }

@@ -36,21 +36,17 @@ public record Subject(Map<String, String> labels) {
 
     /** Whether a condition holds here; what is not measured never holds, as in Prometheus. */
     public boolean meets(Condition condition, MeasurementIndex measured) {
-        if (condition instanceof Compare compare) {
-            return measured.of(compare.metric(), labels).stream()
-                    .anyMatch(found -> compare.comparison().holds(found.value(), compare.bound()));
-        }
-        if (condition instanceof InState inState) {
-            return measured.of(Metric.STATE, labels).stream()
-                    .anyMatch(found -> found.value() == 1
-                            && found.label("state").equals(inState.state().name()));
-        }
-        if (condition instanceof Condition.Unless unless) {
-            return meets(unless.condition(), measured) && !meets(unless.exception(), measured);
-        }
-        if (condition instanceof All all) {
-            return all.parts().stream().allMatch(part -> meets(part, measured));
-        }
-        return ((Any) condition).parts().stream().anyMatch(part -> meets(part, measured));
+        return switch (condition) {
+            case Compare compare ->
+                measured.of(compare.metric(), labels).stream()
+                        .anyMatch(found -> compare.comparison().holds(found.value(), compare.bound()));
+            case InState inState ->
+                measured.of(Metric.STATE, labels).stream()
+                        .anyMatch(found -> found.value() == 1
+                                && found.label("state").equals(inState.state().name()));
+            case Condition.Unless unless -> meets(unless.condition(), measured) && !meets(unless.exception(), measured);
+            case All all -> all.parts().stream().allMatch(part -> meets(part, measured));
+            case Any any -> any.parts().stream().anyMatch(part -> meets(part, measured));
+        };
     }
 }

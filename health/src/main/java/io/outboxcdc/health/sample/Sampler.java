@@ -171,7 +171,7 @@ public final class Sampler {
                         .orElse(SlotPosition.UNKNOWN);
                 slot.connector()
                         .ifPresent(connector -> positions
-                                .computeIfAbsent(connector.cluster(), unused -> new HashMap<>())
+                                .computeIfAbsent(connector.cluster(), _ -> new HashMap<>())
                                 .merge(connector.name(), position, SlotPosition::farther));
             }
         });

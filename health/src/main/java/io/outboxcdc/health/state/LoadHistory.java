@@ -26,7 +26,7 @@ record LoadHistory(List<Point> heads, long period) {
         List<Point> heads = series.points();
         long span = heads.isEmpty()
                 ? 0
-                : heads.get(heads.size() - 1).millis() - heads.get(0).millis();
+                : heads.getLast().millis() - heads.getFirst().millis();
         return Stream.of(Duration.ofDays(7), Duration.ofDays(1))
                 .map(Duration::toMillis)
                 .filter(period -> span >= period + LEAST_COMPARED)
@@ -93,7 +93,7 @@ record LoadHistory(List<Point> heads, long period) {
     }
 
     private long now() {
-        return heads.get(heads.size() - 1).millis();
+        return heads.getLast().millis();
     }
 
     private static double seconds(long millis) {

@@ -711,7 +711,7 @@ public final class SampleBuilder {
         Holder archiver = new Holder("", Holder.Kind.ARCHIVER, false, archiverHolds, 0, 0);
         Holder standby = new Holder("berlin", Holder.Kind.PHYSICAL_SLOT, false, standbyHolds, 0, 0);
         return Stream.of(slot, archiver, standby)
-                .sorted(Comparator.comparing(Holder::retainedBytes).reversed())
+                .sorted(Comparator.comparingLong(Holder::retainedBytes).reversed())
                 .toList();
     }
 

@@ -72,7 +72,7 @@ class DelayedEventsIT {
                         "SELECT payload::int FROM outbox ORDER BY aggregate_id::int, created_at, ctid", Integer.class))
                 .isEqualTo(IntStream.rangeClosed(1, 3_000)
                         .boxed()
-                        .sorted(Comparator.comparing(n -> n % 20))
+                        .sorted(Comparator.comparingInt(n -> n % 20))
                         .toList());
     }
 

@@ -144,7 +144,7 @@ abstract class ListenerFixture {
                         "SELECT text::int FROM effect ORDER BY text::int % " + keys + ", seq", Integer.class))
                 .isEqualTo(IntStream.range(0, messages)
                         .boxed()
-                        .sorted(Comparator.comparing(number -> number % keys))
+                        .sorted(Comparator.comparingInt(number -> number % keys))
                         .toList());
     }
 

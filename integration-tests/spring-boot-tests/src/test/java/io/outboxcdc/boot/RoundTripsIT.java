@@ -30,7 +30,7 @@ import static org.junit.jupiter.api.Assumptions.assumeTrue;
 /** What the inbox costs on a network, beside a plain transactional listener. Each effect is one statement. */
 class RoundTripsIT extends ListenerFixture {
 
-    private record Call(int roundTrips, long nanos) {}
+    record Call(int roundTrips, long nanos) {}
 
     static class Listeners extends Recording {
         private final List<Call> calls = Collections.synchronizedList(new ArrayList<>());

@@ -132,7 +132,7 @@ class WorkersFaultIT {
                             "SELECT number FROM effect ORDER BY number % " + KEYS + ", seq", Integer.class))
                     .isEqualTo(IntStream.range(0, EVENTS)
                             .boxed()
-                            .sorted(Comparator.comparing(number -> number % KEYS))
+                            .sorted(Comparator.comparingInt(number -> number % KEYS))
                             .toList());
             assertThat(instances.get(1).output() + instances.get(2).output())
                     .contains("INBOX_REWOUND", "IllegalStateException");

@@ -112,7 +112,7 @@ class AuditBacklogBenchmarkIT {
                         new ProducerRecord<>("outbox.event.type" + n % AuditCpuBenchmarkIT.TOPICS, "" + n, payload);
                 record.headers().add("id", id(n).getBytes(StandardCharsets.UTF_8));
                 // The comparison reveals a failed send.
-                var unused = producer.send(record);
+                var _ = producer.send(record);
             }
         }
     }

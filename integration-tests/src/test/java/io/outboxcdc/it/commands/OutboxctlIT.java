@@ -254,7 +254,7 @@ class OutboxctlIT {
         Outboxctl demo = Outboxctl.startWith(Map.of("JAVA_HOME", folder.toString()), "demo");
 
         assertThat(demo.awaitExit(LONG_ENOUGH)).isNotZero();
-        assertThat(demo.errorLines()).singleElement().asString().contains("Java 8", "JDK 17");
+        assertThat(demo.errorLines()).singleElement().asString().contains("Java 8", "JDK 25");
     }
 
     @Test

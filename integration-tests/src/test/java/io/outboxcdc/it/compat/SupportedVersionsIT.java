@@ -89,12 +89,6 @@ class SupportedVersionsIT {
 
     @Test
     @Tag("full")
-    void theArchiveRunsOnTheNewestConnect() throws Exception {
-        theConnectorResumesInsideATransaction("4.4.0", Releases.CURRENT);
-    }
-
-    @Test
-    @Tag("full")
     void theJarRunsOnTheOldestDebezium() throws Exception {
         theConnectorResumesInsideATransaction("3.9.2", "3.2.2.Final");
     }
@@ -106,6 +100,8 @@ class SupportedVersionsIT {
         "3.9.2, current",
         "4.0.2, current",
         "4.1.1, current",
+        "4.3.2, current",
+        "4.4.0, current",
         "4.2.2, 3.4.3.Final",
         "4.2.2, 3.7.1.Final"
     })

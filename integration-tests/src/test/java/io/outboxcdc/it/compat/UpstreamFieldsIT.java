@@ -10,7 +10,6 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.MethodSource;
-import org.junit.jupiter.params.provider.ValueSource;
 
 import java.net.URL;
 import java.net.URLClassLoader;
@@ -53,14 +52,14 @@ class UpstreamFieldsIT {
     }
 
     @ParameterizedTest
-    @ValueSource(strings = {"3.7.2", "3.8.1", "3.9.2", "4.0.2", "4.1.1", "4.2.2", "4.3.2", "4.4.0"})
+    @MethodSource("io.outboxcdc.it.fixture.Releases#connectMinors")
     void connectHasEveryField(String version) throws Exception {
         Set<ConnectField> fields = EnumSet.allOf(ConnectField.class);
         if (version.compareTo("4.1") < 0) {
             fields.remove(ConnectField.PLUGIN_INSTANCE);
         }
 
-        assertThat(missing(fields, connect(version))).isEmpty();
+        assertThat(missing(fields, Releases.connect(version))).isEmpty();
     }
 
     @ParameterizedTest
@@ -72,7 +71,7 @@ class UpstreamFieldsIT {
                 "binlog-" + guarded, "copy", "artifact=io.debezium:debezium-connector-binlog:" + guarded);
         Set<DebeziumField> fields = EnumSet.allOf(DebeziumField.class);
 
-        assertThat(missing(fields, postgres, binlog, connect("4.3.2"), mariaDb()))
+        assertThat(missing(fields, postgres, binlog, Releases.connect("4.4.0"), mariaDb()))
                 .isEmpty();
     }
 
@@ -91,10 +90,6 @@ class UpstreamFieldsIT {
         String version = System.getProperty("debezium.version");
         return Releases.fetch(
                 "mariadb-" + version, "copy-dependencies", "binlog.connector=mariadb", "debezium.version=" + version);
-    }
-
-    private static String connect(String version) throws Exception {
-        return Releases.fetch("connect-" + version, "copy-dependencies", "connect.version=" + version);
     }
 
     /** Earlier folders take precedence. */

@@ -61,6 +61,7 @@ import static org.awaitility.Awaitility.await;
 /** No event overtakes one that Kafka refused. The connector has the README's file, and the worker is at-least-once. */
 @Tag("full")
 @TestMethodOrder(MethodOrderer.OrderAnnotation.class)
+@SuppressWarnings("JUnitMethodInvoked") // Some cases run again on another worker.
 class FailedWriteIT {
 
     private static final String NAME = "outbox";

@@ -196,7 +196,7 @@ class ContinuityMatrixIT {
     }
 
     private List<UUID> topic(String name) {
-        return arrived.computeIfAbsent(name, unused -> new CopyOnWriteArrayList<>());
+        return arrived.computeIfAbsent(name, _ -> new CopyOnWriteArrayList<>());
     }
 
     private TestServer startCopy(String from, String to, boolean promoted) throws Exception {

@@ -49,7 +49,7 @@ record KafkaIncident(LocalStack stack, Profile profile, String connector, Map<St
             connection.setAutoCommit(false);
             for (int n = 0; n < aggregates; n++) {
                 committed
-                        .computeIfAbsent("o" + n, unused -> new ArrayList<>())
+                        .computeIfAbsent("o" + n, _ -> new ArrayList<>())
                         .addAll(FaultStack.insert(connection, "order", "o" + n, 5));
             }
             connection.commit();
@@ -134,7 +134,7 @@ record KafkaIncident(LocalStack stack, Profile profile, String connector, Map<St
         Map<String, List<UUID>> found = new HashMap<>();
         try (Topics topics = new Topics(stack.bootstrapServers())) {
             for (ConsumerRecord<byte[], byte[]> record : topics.records(TOPIC)) {
-                found.computeIfAbsent(new String(record.key(), UTF_8), unused -> new ArrayList<>())
+                found.computeIfAbsent(new String(record.key(), UTF_8), _ -> new ArrayList<>())
                         .add(UUID.fromString(Topics.header(record, "id")));
             }
         }

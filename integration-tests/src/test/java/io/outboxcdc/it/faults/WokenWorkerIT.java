@@ -102,7 +102,7 @@ class WokenWorkerIT {
         try (Trial trial = stack.trial("worker SIGCONT when its successor has died, with the monitor")) {
             makeLeader(sleeper, stack, trial);
             trial.leaveRestartsToTheMonitor();
-            try (SlotMonitor unused = monitor(stack.stack().postgres(), sleeper)) {
+            try (SlotMonitor _ = monitor(stack.stack().postgres(), sleeper)) {
                 trial.fault(sleeper.process()::freeze);
                 trial.fault(() -> {
                     stack.workerOfTheTask().process().kill();

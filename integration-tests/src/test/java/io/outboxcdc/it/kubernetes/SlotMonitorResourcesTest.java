@@ -1,10 +1,6 @@
 package io.outboxcdc.it.kubernetes;
 
 import com.fasterxml.jackson.databind.JsonNode;
-import com.fasterxml.jackson.databind.ObjectMapper;
-import com.fasterxml.jackson.databind.exc.UnrecognizedPropertyException;
-import com.fasterxml.jackson.databind.introspect.Annotated;
-import com.fasterxml.jackson.databind.introspect.JacksonAnnotationIntrospector;
 import com.fasterxml.jackson.databind.node.ObjectNode;
 import io.fabric8.kubernetes.api.model.ConfigMap;
 import io.fabric8.kubernetes.api.model.HasMetadata;
@@ -17,6 +13,13 @@ import io.outboxcdc.monitor.config.Configuration;
 import io.outboxcdc.monitor.config.ConfigurationReader;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
+import tools.jackson.databind.DeserializationFeature;
+import tools.jackson.databind.ObjectMapper;
+import tools.jackson.databind.cfg.MapperConfig;
+import tools.jackson.databind.exc.UnrecognizedPropertyException;
+import tools.jackson.databind.introspect.Annotated;
+import tools.jackson.databind.introspect.JacksonAnnotationIntrospector;
+import tools.jackson.databind.json.JsonMapper;
 
 import java.io.IOException;
 import java.nio.file.Files;
@@ -39,15 +42,17 @@ class SlotMonitorResourcesTest {
             "Service", Service.class);
 
     /** The model keeps fields that it does not know, for the sake of newer clusters; here they are mistakes. */
-    private static final ObjectMapper STRICT = new ObjectMapper()
-            .setAnnotationIntrospector(new JacksonAnnotationIntrospector() {
+    private static final ObjectMapper STRICT = JsonMapper.builder()
+            .enable(DeserializationFeature.FAIL_ON_UNKNOWN_PROPERTIES)
+            .annotationIntrospector(new JacksonAnnotationIntrospector() {
                 private static final long serialVersionUID = 1L;
 
                 @Override
-                public Boolean hasAnySetter(Annotated method) {
+                public Boolean hasAnySetter(MapperConfig<?> config, Annotated method) {
                     return false;
                 }
-            });
+            })
+            .build();
 
     private static final List<JsonNode> RESOURCES =
             Resources.of(Resources.HOME.resolve("monitoring/kubernetes/slot-monitor.yml"));
@@ -101,7 +106,8 @@ class SlotMonitorResourcesTest {
         assertThat(configuration.recoveries()).hasSize(1);
     }
 
-    private static HasMetadata read(JsonNode resource) throws IOException {
-        return STRICT.treeToValue(resource, KINDS.get(resource.path("kind").asText()));
+    private static HasMetadata read(JsonNode resource) {
+        return STRICT.readValue(
+                resource.toString(), KINDS.get(resource.path("kind").asText()));
     }
 }

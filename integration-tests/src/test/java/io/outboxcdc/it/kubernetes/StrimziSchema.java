@@ -3,6 +3,7 @@ package io.outboxcdc.it.kubernetes;
 import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.node.ObjectNode;
 import com.networknt.schema.Error;
+import com.networknt.schema.InputFormat;
 import com.networknt.schema.Schema;
 import com.networknt.schema.SchemaRegistry;
 import com.networknt.schema.SpecificationVersion;
@@ -31,12 +32,14 @@ final class StrimziSchema {
                     .at("/spec/versions/0/schema/openAPIV3Schema");
             refuseUnknownFields(schema);
             return new StrimziSchema(SchemaRegistry.withDefaultDialect(SpecificationVersion.DRAFT_7)
-                    .getSchema(schema));
+                    .getSchema(schema.toString()));
         }
     }
 
     List<String> problems(JsonNode resource) {
-        return schema.validate(resource).stream().map(Error::toString).toList();
+        return schema.validate(resource.toString(), InputFormat.JSON).stream()
+                .map(Error::toString)
+                .toList();
     }
 
     /** A cluster drops a field that it does not know, and {@code kubectl} refuses it: a JSON schema has to say so. */

@@ -204,7 +204,7 @@ class InspectionPageIT extends BillingPipeline {
                                 "outbox.error.message",
                                 number + MARKUP)
                         .forEach((name, value) -> letter.headers().add(name, value.getBytes(StandardCharsets.UTF_8)));
-                var unused = producer.send(letter);
+                var _ = producer.send(letter);
             }
         }
     }

@@ -18,7 +18,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 class CheckoutLauncherIT {
 
     private static final String JAVA = """
-            if [ "$1" = -fullversion ]; then echo 'openjdk full version "17.0.1"'; else echo "java $*"; fi
+            if [ "$1" = -fullversion ]; then echo 'openjdk full version "25.0.1"'; else echo "java $*"; fi
             """;
     private static final String MAVEN = """
             echo built >> builds

@@ -86,7 +86,7 @@ class EmergencyDropIT {
             assertThat(server.one("SELECT string_agg(slot_name || ' ' || wal_status, ', ') FROM pg_replication_slots"))
                     .isEqualTo("neighbour reserved");
 
-            try (SlotMonitor unused = watch("third", own, volume)) {
+            try (SlotMonitor _ = watch("third", own, volume)) {
                 stack.kafkaProcess().start();
                 if (!workerStaysUp) {
                     stack.connectProcess().start();

@@ -91,7 +91,7 @@ class ListDisturbancesIT extends OperatedPipeline {
 
     @Test
     void subtransactionsInAnotherDatabaseDoNotPreventAList() throws Exception {
-        try (BatchJobs unused = new BatchJobs(pipeline.stack().postgres());
+        try (BatchJobs _ = new BatchJobs(pipeline.stack().postgres());
                 Outage outage = new Outage(pipeline.stack(), "busy", Layout.PARTITIONED, Map.of())) {
             outage.events.keepWriting(500);
 

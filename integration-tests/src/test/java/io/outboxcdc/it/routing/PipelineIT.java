@@ -7,6 +7,7 @@ import org.junit.jupiter.api.Test;
 
 import java.sql.SQLException;
 
+@SuppressWarnings("JUnitMethodInvoked") // The overrides only add a tag.
 class PipelineIT extends PipelineContract {
 
     @Override

@@ -52,7 +52,7 @@ public final class AlertmanagerReceiver implements Receiver {
                 alerts.stream().collect(Collectors.groupingBy(Alert::key, LinkedHashMap::new, Collectors.toList()));
         ArrayNode list = JSON.createArrayNode();
         for (List<Alert> news : byKey.values()) {
-            Alert alert = news.get(news.size() - 1);
+            Alert alert = news.getLast();
             boolean isLate = news.size() > 1;
             ObjectNode one = list.addObject();
             ObjectNode labels = one.putObject("labels");

@@ -129,7 +129,7 @@ public final class NotificationQueue<T extends Deliverable<T>> {
         begun.keySet().retainAll(known);
         rejectedAt.keySet().retainAll(known);
         Set<String> groups = Stream.concat(alerts.stream(), ended.values().stream())
-                .map(T::group)
+                .map(Deliverable::group)
                 .collect(Collectors.toSet());
         toldAt.keySet().retainAll(groups);
         refused.keySet().retainAll(groups);
@@ -198,12 +198,12 @@ public final class NotificationQueue<T extends Deliverable<T>> {
         Map<String, T> firing = new LinkedHashMap<>(begun);
         repeated.stream().filter(alert -> alert.resolved().isEmpty()).forEach(alert -> firing.put(alert.key(), alert));
         Map<String, List<T>> groups = Stream.concat(firing.values().stream(), ended.values().stream())
-                .collect(Collectors.groupingBy(T::group, Collectors.toCollection(ArrayList::new)));
+                .collect(Collectors.groupingBy(Deliverable::group, Collectors.toCollection(ArrayList::new)));
         groups.values()
                 .forEach(list -> list.sort(
                         Comparator.comparing((T alert) -> alert.resolved().isPresent())
                                 .thenComparing(alert -> alert.rule().severity())
-                                .thenComparing(T::rule)));
+                                .thenComparing(Deliverable::rule)));
         return groups;
     }
 

@@ -34,7 +34,7 @@ record Entries(ConfigurationFile file, Set<String> known, List<String> scope) {
 
     /** The name of the database, slot, cluster or rule that these entries describe. */
     String name() {
-        return scope.get(scope.size() - 1);
+        return scope.getLast();
     }
 
     String key(Option option) {

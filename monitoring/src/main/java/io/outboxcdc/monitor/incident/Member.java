@@ -12,7 +12,7 @@ public record Member(Alert alert, Scope scope) {
     /** Puts first the alert that best names the incident. */
     static final Comparator<Member> CAUSE_FIRST = Comparator.comparing((Member member) -> member.alert.clearing())
             .thenComparing(Member::severity)
-            .thenComparing(Member::rank)
+            .thenComparingInt(Member::rank)
             .thenComparing(Member::fault)
             .thenComparing(member -> member.alert.rule());
 

@@ -24,7 +24,7 @@ public record Histories(Map<String, List<Point>> series) {
             return List.of();
         }
         long span = range.length().toMillis() / MOST_POINTS;
-        long begin = points.get(points.size() - 1).millis() - range.length().toMillis();
+        long begin = points.getLast().millis() - range.length().toMillis();
         List<Point> thin = new ArrayList<>();
         for (Point point : points) {
             if (point.millis() <= begin) {

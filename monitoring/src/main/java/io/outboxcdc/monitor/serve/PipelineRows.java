@@ -59,7 +59,7 @@ record PipelineRows(View view) {
         ExpectedSlot first = shards.get(0).expected();
         List<Point> rates = view.histories().points(first.key() + "/rate", ChartRange.HOUR);
         if (!rates.isEmpty()) {
-            row.put("rate", rates.get(rates.size() - 1).value() / 1000.0);
+            row.put("rate", rates.getLast().value() / 1000.0);
         }
         if (shards.stream().allMatch(slot -> slot.observation().slot().isPresent())) {
             List<TimeLag> lags =

@@ -30,8 +30,8 @@ public final class Trends {
             slot.observation()
                     .outbox()
                     .flatMap(OutboxFacts::inserts)
-                    .flatMap(count -> flows.computeIfAbsent(key, unused -> new EventFlow())
-                            .after(slot, count.rows()))
+                    .flatMap(count ->
+                            flows.computeIfAbsent(key, _ -> new EventFlow()).after(slot, count.rows()))
                     .ifPresent(estimate -> {
                         add(key + "/rate", now, estimate.perSecond());
                         all.put(key + "/undelivered", List.of(new Point(now, estimate.undelivered())));
@@ -42,6 +42,6 @@ public final class Trends {
     }
 
     private void add(String name, long millis, double value) {
-        series.computeIfAbsent(name, unused -> new TimeSeries(KEPT_MILLIS)).add(millis, Math.round(value * 1000));
+        series.computeIfAbsent(name, _ -> new TimeSeries(KEPT_MILLIS)).add(millis, Math.round(value * 1000));
     }
 }

@@ -63,7 +63,7 @@ public final class UpkeepSchedule implements AutoCloseable {
     /** Runs the first rounds at once. */
     public void start() {
         for (UpkeepTarget target : targets) {
-            var unused = threads.scheduleWithFixedDelay(
+            var _ = threads.scheduleWithFixedDelay(
                     () -> round(target), 0, target.interval().toMillis(), TimeUnit.MILLISECONDS);
         }
     }

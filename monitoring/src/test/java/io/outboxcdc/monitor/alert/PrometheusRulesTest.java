@@ -34,7 +34,7 @@ class PrometheusRulesTest {
     private static final String RUNBOOK = "docs/how-to/react-to-a-slot-alert.md";
     private static final String WRITE = "slot-monitor.write";
 
-    private enum Rules {
+    enum Rules {
         OF_SLOTS("outbox-slot-alerts"),
         OF_WORKERS("outbox-connect-alerts");
 

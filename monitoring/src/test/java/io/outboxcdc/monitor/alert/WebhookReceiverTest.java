@@ -29,7 +29,7 @@ class WebhookReceiverTest {
         server.createContext("/", exchange -> {
             try (exchange) {
                 exchange.getRequestBody().readAllBytes();
-                var unused = ended.await(6, TimeUnit.SECONDS);
+                var _ = ended.await(6, TimeUnit.SECONDS);
                 // Like servers that cannot handle an h2c upgrade.
                 exchange.sendResponseHeaders(exchange.getRequestHeaders().containsKey("Upgrade") ? 400 : 204, -1);
             } catch (InterruptedException e) {

@@ -249,7 +249,7 @@ public record Deployment(ConnectClient connect, ConnectReader connectReader, Dep
             if (request.database().isPresent()) {
                 RoutingChange.report(request.database().get(), previous.config(), request.settings());
             }
-        } catch (SQLException ignored) {
+        } catch (SQLException _) {
             // Ignore the failure: a deployment needs no write access, and a running monitor sees the routing change
             // itself.
         }

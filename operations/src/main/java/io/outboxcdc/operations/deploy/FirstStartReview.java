@@ -34,7 +34,7 @@ record FirstStartReview(Connection connection, Pipeline pipeline, String slot) {
                 findings.addAll(findings(table));
             }
         }
-        return findings;
+        return List.copyOf(findings);
     }
 
     private List<Finding> findings(CatalogTable table) throws SQLException {

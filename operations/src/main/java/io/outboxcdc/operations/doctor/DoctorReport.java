@@ -96,7 +96,7 @@ public record DoctorReport(Pipeline pipeline, List<Finding> findings) {
             List<Finding> all = AuditAndRecoveryCheck.addTo(withReplaySteps(findings, deployed), deployed);
             reports.add(new DoctorReport(Pipeline.of(shard.config()), all));
         }
-        return reports;
+        return List.copyOf(reports);
     }
 
     /** Names the server's other inactive slots. If the connector is unknown, even a small one may be its slot. */

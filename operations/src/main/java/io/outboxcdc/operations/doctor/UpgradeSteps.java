@@ -68,7 +68,7 @@ public final class UpgradeSteps {
         if (facts.database().isPresent()) {
             findings.addAll(steps.ofRows(deployed.database().orElseThrow()));
         }
-        return findings;
+        return List.copyOf(findings);
     }
 
     /** Finds the settings whose effect changes. {@code topics} are the cluster's, or empty if they are unknown. */

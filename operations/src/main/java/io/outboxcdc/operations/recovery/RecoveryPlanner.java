@@ -131,7 +131,7 @@ public final class RecoveryPlanner {
 
     /** {@code stoppedByRecovery} says whether a stopped connector is the work of an unattended recovery. */
     public Planned plan(boolean stoppedByRecovery) throws SQLException, InterruptedException {
-        try (ProgressLog.Reminder unused = progress.remind()) {
+        try (ProgressLog.Reminder _ = progress.remind()) {
             return plan(stoppedByRecovery, Optional.empty());
         }
     }
@@ -146,7 +146,7 @@ public final class RecoveryPlanner {
      * has found.
      */
     public VerifyResult verify(FindingSink findings) throws SQLException, InterruptedException {
-        try (ProgressLog.Reminder unused = progress.remind()) {
+        try (ProgressLog.Reminder _ = progress.remind()) {
             return verify(findings, selection().savesWork());
         }
     }

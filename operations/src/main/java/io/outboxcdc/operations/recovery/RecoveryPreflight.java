@@ -62,7 +62,7 @@ record RecoveryPreflight(Connection connection, RecoveryTarget target, SlotConte
                     .forEach(error -> problems.add("connector "
                             + target.connector().name() + " would not start again. Fix this first: " + error));
         }
-        return problems;
+        return List.copyOf(problems);
     }
 
     /** The problems that do not depend on the worker. */

@@ -49,7 +49,7 @@ public record ReplayOrder(Connection connection, OutboxTables outbox) {
                         writersLock ? InsertOrder.FIX : NEEDS_LOCK));
             }
         }
-        return findings;
+        return List.copyOf(findings);
     }
 
     /** A recovery also replays the rows that are written while it runs, so the server's setting counts whatever is queued. */

@@ -43,7 +43,7 @@ final class ServicePresence implements AutoCloseable {
         slotsByConnector.put(connector, slot);
         reports.putIfAbsent(slot, ServiceReport.WATCHING);
         if (!started.getAndSet(true)) {
-            var unused = thread.scheduleWithFixedDelay(() -> renew(address), 0, 5, TimeUnit.SECONDS);
+            var _ = thread.scheduleWithFixedDelay(() -> renew(address), 0, 5, TimeUnit.SECONDS);
         }
     }
 

@@ -82,7 +82,7 @@ public final class SlotRecovery {
             }
             // The old offset tells which changes to held aggregates are final, so record that before it is replaced.
             StoredHoldSteps.commit(planner.connection(), planner.target());
-            try (ProgressLog.Reminder unused = planner.progress().remind()) {
+            try (ProgressLog.Reminder _ = planner.progress().remind()) {
                 result = Optional.of(replay(planner.replan(planned)));
             }
         } else if (plan.action() == Action.RESTART) {

@@ -58,9 +58,7 @@ final class WritePause implements AutoCloseable {
             Connection connection, Connection control, SlotStream stream, List<String> locks, Duration limit)
             throws SQLException {
         WritePause pause = new WritePause(connection, control, stream, locks, limit);
-        Thread watchdog = new Thread(pause::enforceLimit, "write-pause-watchdog");
-        watchdog.setDaemon(true);
-        watchdog.start();
+        Thread.ofPlatform().daemon().name("write-pause-watchdog").start(pause::enforceLimit);
         return pause;
     }
 

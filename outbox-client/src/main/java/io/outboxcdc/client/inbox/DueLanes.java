@@ -101,7 +101,7 @@ final class DueLanes {
 
     @SuppressWarnings("try") // The trace is only closed.
     private LaneScheduler.Page find(LaneScheduler.Query query, List<Candidates> sources) throws SQLException {
-        try (MessageTrace ignored = MessageTrace.unsampled(context.handler());
+        try (MessageTrace _ = MessageTrace.unsampled(context.handler());
                 Transaction transaction = context.queue().begin()) {
             long begin = System.nanoTime();
             List<LaneHead> heads = new ArrayList<>();

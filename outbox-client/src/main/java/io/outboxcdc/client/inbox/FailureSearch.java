@@ -58,7 +58,7 @@ final class FailureSearch {
      * @param tried the messages passed to the handler, in order; at least one
      */
     void narrow(List<StoredMessage> tried, HandlerFailure failure) {
-        StoredMessage last = tried.get(tried.size() - 1);
+        StoredMessage last = tried.getLast();
         if (tried.size() > 1) {
             end = (failure.isAtCommit() ? tried.get(tried.size() / 2) : last).seq();
         } else if (failure.isDisconnected() && end > last.seq() + 1) {

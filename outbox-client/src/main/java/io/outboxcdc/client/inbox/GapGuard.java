@@ -218,6 +218,6 @@ final class GapGuard {
     }
 
     private static long end(List<ConsumerRecord<byte[], byte[]>> records) {
-        return records.get(records.size() - 1).offset() + 1;
+        return records.getLast().offset() + 1;
     }
 }

@@ -115,7 +115,7 @@ final class OffsetTable {
 
     @SuppressWarnings("try") // The trace is only closed.
     Snapshot read(Set<TopicPartition> partitions) throws SQLException {
-        try (MessageTrace ignored = MessageTrace.unsampled(context.handler());
+        try (MessageTrace _ = MessageTrace.unsampled(context.handler());
                 Transaction transaction = Transaction.begin(context.dataSource())) {
             Access access = Jdbc.list(transaction.connection(), ACCESS, OffsetTable::access, table)
                     .get(0);

@@ -72,8 +72,8 @@ final class OffsetTracker implements Claims {
                     List<ConsumerRecord<byte[], byte[]>> own = records.records(partition);
                     partitions
                             .progress(partition)
-                            .ifPresent(progress -> progress.polled(
-                                    first, own.get(own.size() - 1).offset() + 1));
+                            .ifPresent(progress ->
+                                    progress.polled(first, own.getLast().offset() + 1));
                 });
                 return records;
             }

@@ -87,7 +87,7 @@ final class StartOffsets {
         });
         offsets.putAll(resume(table.lastClaims(uncommitted)));
         unsettled.clear();
-        return offsets;
+        return Map.copyOf(offsets);
     }
 
     /**
@@ -110,7 +110,7 @@ final class StartOffsets {
             }
         });
         offsets.forEach(kafka::seek);
-        return offsets;
+        return Map.copyOf(offsets);
     }
 
     /** Commits all partitions at once, so that no other member takes its share of them for partitions that were added later. */

@@ -71,8 +71,9 @@ final class TrackingProxy implements InvocationHandler {
         });
     }
 
+    // The methods of Consumer declare the types of their arguments, and a proxy equals only itself.
     @Override
-    @SuppressWarnings("unchecked") // The methods of Consumer declare the types of their arguments.
+    @SuppressWarnings({"unchecked", "ReferenceEquality"})
     public @Nullable Object invoke(Object proxy, Method method, Object @Nullable [] given) throws Throwable {
         List<@Nullable Object> arguments = new ArrayList<>(given == null ? List.of() : Arrays.asList(given));
         List<Class<?>> types = new ArrayList<>(List.of(method.getParameterTypes()));

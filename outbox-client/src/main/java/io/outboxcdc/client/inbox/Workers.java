@@ -36,8 +36,10 @@ final class Workers implements AutoCloseable {
     static Workers start(int number, InboxContext context, InboxProcessor processor, BooleanSupplier active) {
         Workers workers = new Workers(context, processor, active);
         for (int i = 0; i < number; i++) {
-            Thread thread = new Thread(workers::work, "inbox-" + workers.consumer + "-worker-" + i);
-            thread.setDaemon(true);
+            Thread thread = Thread.ofPlatform()
+                    .daemon()
+                    .name("inbox-" + workers.consumer + "-worker-" + i)
+                    .unstarted(workers::work);
             workers.threads.add(thread);
             thread.start();
         }

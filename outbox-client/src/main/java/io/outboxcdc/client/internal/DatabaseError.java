@@ -36,7 +36,7 @@ public enum DatabaseError {
             return OUTAGE;
         }
         // HikariCP's timeout has a cause only if connecting has failed.
-        return causes.get(causes.size() - 1) instanceof SQLTransientConnectionException ? POOL_EXHAUSTED : OTHER;
+        return causes.getLast() instanceof SQLTransientConnectionException ? POOL_EXHAUSTED : OTHER;
     }
 
     public String description() {

@@ -46,14 +46,12 @@ record EventChecks(int maxRecordBytes) {
 
     /** Rejects a null payload, which would otherwise be published as a tombstone or as JSON null by mistake. */
     static Optional<String> payload(Payload payload) {
-        Object content = payload;
-        if (payload instanceof Payload.Value value) {
-            content = value.object();
-        } else if (payload instanceof Payload.Text ready) {
-            content = ready.text();
-        } else if (payload instanceof Payload.Bytes ready) {
-            content = ready.bytes();
-        }
+        Object content = switch (payload) {
+            case Payload.Value(Object object) -> object;
+            case Payload.Text(String text) -> text;
+            case Payload.Bytes(byte[] bytes) -> bytes;
+            case Payload.None none -> none;
+        };
         return content == null
                 ? Optional.of(
                         "the payload is null; omit it for a tombstone, or use withPayloadText(\"null\") for JSON null")

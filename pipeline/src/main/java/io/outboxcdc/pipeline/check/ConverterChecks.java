@@ -139,7 +139,7 @@ final class ConverterChecks {
         List<String> aliases = pipeline.settings().list("transforms");
         return !aliases.isEmpty()
                 && pipeline.routers().stream()
-                        .noneMatch(router -> router.alias().equals(aliases.get(aliases.size() - 1)));
+                        .noneMatch(router -> router.alias().equals(aliases.getLast()));
     }
 
     private static void singleType(Pipeline pipeline, String part, Facts facts, Findings out) {

@@ -78,7 +78,7 @@ public record TaskFailure(
                 return Optional.of(coded(message.get(), reason(thrown)));
             }
         }
-        return chain.isEmpty() ? Optional.empty() : Optional.of(uncoded(trace, chain.get(chain.size() - 1)));
+        return chain.isEmpty() ? Optional.empty() : Optional.of(uncoded(trace, chain.getLast()));
     }
 
     /** All exceptions of a trace, outermost first, without secrets or row data. */
@@ -165,7 +165,7 @@ public record TaskFailure(
 
     private static TaskFailure uncoded(String trace, Thrown root) {
         List<String> causes = causes(trace);
-        String cause = causes.get(causes.size() - 1);
+        String cause = causes.getLast();
         boolean permanent = UpstreamErrors.isPermanent(trace);
         if (root.isRouterRefusal()) {
             return new TaskFailure(cause, Origin.ROUTER, Optional.empty(), reason(root), false);

@@ -3,7 +3,6 @@ package io.outboxcdc.pipeline.operation;
 import java.io.PrintWriter;
 import java.util.Locale;
 import java.util.concurrent.Executors;
-import java.util.concurrent.Future;
 import java.util.concurrent.ScheduledExecutorService;
 import java.util.concurrent.TimeUnit;
 
@@ -32,7 +31,7 @@ public final class ProgressLog {
         latest = "";
         long start = System.nanoTime();
         ScheduledExecutorService timer = Executors.newSingleThreadScheduledExecutor();
-        Future<?> unused = timer.scheduleWithFixedDelay(() -> repeat(start), 1, 1, TimeUnit.SECONDS);
+        var _ = timer.scheduleWithFixedDelay(() -> repeat(start), 1, 1, TimeUnit.SECONDS);
         return timer::shutdownNow;
     }
 

@@ -88,6 +88,7 @@ public final class EventRecords {
      *
      * @throws RuntimeException if the row is invalid and {@code on.invalid.event} is {@code fail}
      */
+    @SuppressWarnings("ReferenceEquality") // An unrouted record keeps its schema instance.
     public ProducerRecord<byte[], byte[]> of(EventRow row, Instant now) {
         if (!row.unfetched().isEmpty()) {
             ProducerRecord<byte[], byte[]> letter = oversized.deadLetter(row, now);

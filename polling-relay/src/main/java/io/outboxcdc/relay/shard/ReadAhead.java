@@ -25,7 +25,7 @@ record ReadAhead(BlockedAggregates blocked, int batchRows) {
 
     /** How many events to read next. */
     int rows() {
-        return batchRows * Math.max(1, Math.min(blocked.all().size() / batchRows, MAX_BATCHES));
+        return batchRows * Math.clamp(blocked.all().size() / batchRows, 1, MAX_BATCHES);
     }
 
     /** Publishes the events in order. A remainder that does not fill a batch is left to the next read. */

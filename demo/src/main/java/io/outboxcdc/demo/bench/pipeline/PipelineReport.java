@@ -57,8 +57,8 @@ public final class PipelineReport {
 
     void add(Scenario scenario, String contender, Measurement measured) {
         for (Figure figure : measured.figures().keySet()) {
-            samples.computeIfAbsent(new Group(scenario, figure), unused -> new LinkedHashMap<>())
-                    .computeIfAbsent(contender, unused -> new Series(figure))
+            samples.computeIfAbsent(new Group(scenario, figure), _ -> new LinkedHashMap<>())
+                    .computeIfAbsent(contender, _ -> new Series(figure))
                     .add(measured);
         }
     }

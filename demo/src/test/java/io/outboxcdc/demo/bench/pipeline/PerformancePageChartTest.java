@@ -41,7 +41,7 @@ class PerformancePageChartTest {
         for (JsonNode result : report.get("results")) {
             String scenario = result.get("scenario").asText();
             if (result.get("figure").asText().equals("events_per_second")) {
-                panels.computeIfAbsent(scenario, unused -> new ArrayList<>()).add(result);
+                panels.computeIfAbsent(scenario, _ -> new ArrayList<>()).add(result);
             }
         }
         StringBuilder svg =

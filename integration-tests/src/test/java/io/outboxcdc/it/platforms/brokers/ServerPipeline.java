@@ -34,7 +34,7 @@ import java.util.stream.Stream;
 /** PostgreSQL, Debezium Server and a broker, installed from the files of {@code init}. */
 final class ServerPipeline implements AutoCloseable {
 
-    /** The system property with the unpacked distribution. {@code debezium.server.java} names a JDK 21 or later. */
+    /** The system property with the unpacked distribution. */
     static final String HOME = "debezium.server.home";
 
     final TestBroker broker;
@@ -127,7 +127,7 @@ final class ServerPipeline implements AutoCloseable {
         Files.createSymbolicLink(
                 home.resolve("config/application.properties"), folder.resolve("application.properties"));
         Map<String, String> variables = new HashMap<>(environment);
-        variables.put("JAVA_HOME", System.getProperty("debezium.server.java", System.getProperty("java.home")));
+        variables.put("JAVA_HOME", System.getProperty("java.home"));
         // Its libraries must not look for a Kubernetes cluster or a cloud's metadata service.
         variables.putAll(Map.of("AWS_EC2_METADATA_DISABLED", "true", "NO_GCE_CHECK", "true"));
         variables.put(

@@ -240,8 +240,7 @@ class ForecastIT {
 
         void start(TestDatabase database) {
             long begin = System.currentTimeMillis();
-            var unused =
-                    writer.scheduleAtFixedRate(() -> write(database, begin), 0, ROUND_MILLIS, TimeUnit.MILLISECONDS);
+            var _ = writer.scheduleAtFixedRate(() -> write(database, begin), 0, ROUND_MILLIS, TimeUnit.MILLISECONDS);
         }
 
         private void write(TestDatabase database, long begin) {

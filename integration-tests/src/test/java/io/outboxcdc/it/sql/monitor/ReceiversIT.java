@@ -57,7 +57,7 @@ class ReceiversIT extends WatchedDatabase {
             awaitSample();
             assertThat(detail().at("/incidents/0/id").asText()).isEqualTo(id);
 
-            try (Connection unused = read("etl", "etl")) {
+            try (Connection _ = read("etl", "etl")) {
                 await().atMost(SOON)
                         .until(() -> webhook.values("/incident/status").contains("resolved"));
             }

@@ -91,7 +91,7 @@ final class WalIncident implements AutoCloseable {
 
     /** Repeats a client's step until it fails, as it does when a remedy ends its session. */
     void repeat(Callable<?> step) {
-        var unused = clients.scheduleWithFixedDelay(
+        var _ = clients.scheduleWithFixedDelay(
                 () -> {
                     try {
                         step.call();

@@ -115,6 +115,7 @@ class RelayBacklogIT extends EachPostgresVersion {
     }
 
     @Test
+    @SuppressWarnings("JUnitMethodInvoked") // The same case, with fewer privileges.
     void withoutAccessToTheLocksEveryReadIsAFullOne() throws SQLException {
         database.run("REVOKE SELECT ON pg_locks FROM PUBLIC");
         try {

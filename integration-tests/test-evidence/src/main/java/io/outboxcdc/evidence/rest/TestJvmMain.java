@@ -86,7 +86,7 @@ public final class TestJvmMain {
     private static void addTags(Map<String, Set<String>> classes, TestDescriptor test) {
         // The first segment is the engine, and the second the outermost class.
         String name = test.getUniqueId().getSegments().get(1).getValue();
-        Set<String> tags = classes.computeIfAbsent(name, unused -> new TreeSet<>());
+        Set<String> tags = classes.computeIfAbsent(name, _ -> new TreeSet<>());
         test.getTags().stream().map(TestTag::getName).forEach(tags::add);
     }
 

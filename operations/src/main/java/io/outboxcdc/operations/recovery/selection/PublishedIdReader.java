@@ -60,7 +60,7 @@ final class PublishedIdReader {
         List<Range> ranges =
                 since.isPresent() ? log.since(log.ranges(), since.get().minus(CLOCK_SKEW)) : log.ranges();
         Map<TopicPartition, Long> read = new HashMap<>();
-        Map<TopicPartition, Long> newest = stretches.get(stretches.size() - 1).from();
+        Map<TopicPartition, Long> newest = stretches.getLast().from();
         IdFilter surveyed = stretches.size() > 1 ? surveyedIds() : new IdFilter(1);
         for (VerifiedHistory.Stretch stretch : stretches) {
             // Read the dead-letter topics in full, because the rows that retention keeps for them can be of any age.
@@ -138,7 +138,7 @@ final class PublishedIdReader {
     private void noteRead(List<ConsumerRecord<byte[], byte[]>> batch) {
         records += batch.size();
         if (!batch.isEmpty()) {
-            ConsumerRecord<?, ?> last = batch.get(batch.size() - 1);
+            ConsumerRecord<?, ?> last = batch.getLast();
             lastRead.put(TopicLog.partition(last), LogPositions.Entry.after(last));
         }
     }

@@ -108,6 +108,6 @@ final class OffsetRequests {
     }
 
     private OffsetCache cache(OffsetCache.Context context) {
-        return caches.computeIfAbsent(context.connector().name(), unused -> new OffsetCache());
+        return caches.computeIfAbsent(context.connector().name(), _ -> new OffsetCache());
     }
 }

@@ -80,7 +80,7 @@ public final class SupportingTables {
                 }
             }
         }
-        return missing;
+        return List.copyOf(missing);
     }
 
     static Optional<Finding> check(Connection connection, TableName outbox) throws SQLException {

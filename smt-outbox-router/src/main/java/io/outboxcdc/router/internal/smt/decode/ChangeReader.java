@@ -35,6 +35,7 @@ public final class ChangeReader {
     private record SchemaIdentity(Schema schema) {
 
         @Override
+        @SuppressWarnings("ReferenceEquality") // Comparing schemas field by field is slow.
         public boolean equals(Object other) {
             return other instanceof SchemaIdentity identity && identity.schema == schema;
         }
@@ -171,6 +172,7 @@ public final class ChangeReader {
                         .map(String::valueOf);
     }
 
+    @SuppressWarnings("ReferenceEquality") // Debezium reuses a table's schema instance.
     private Envelope envelope(Schema schema) {
         LastSeen seen = last;
         if (seen != null && seen.schema == schema) {

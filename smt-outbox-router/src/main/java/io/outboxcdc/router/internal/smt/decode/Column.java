@@ -50,6 +50,7 @@ public final class Column {
      * Returns the row's value, or null for NULL. {@link Struct#get(Field)} would substitute the column's default, which
      * the connector reports as 1970 for {@code DEFAULT now()}.
      */
+    @SuppressWarnings("ReferenceEquality") // Struct returns the default instance itself for a null.
     public @Nullable Object of(Struct row) {
         if (isAbsent()) {
             return null;

@@ -76,7 +76,7 @@ class GroupedSendsTest {
                     super.flush();
                 }
 
-                /** A topic's name is as long as its leader's id. */
+                // A topic's name is as long as its leader's id.
                 @Override
                 public List<PartitionInfo> partitionsFor(String topic) {
                     return List.of(new PartitionInfo(
