@@ -24,7 +24,8 @@ final class Linkage {
     private static final Set<Integer> MEMBER_TAGS = Set.of(9, 10, 11);
 
     /** Our own classes count, because they inherit members. */
-    private static final Pattern CHECKED = Pattern.compile("(io/debezium|org/postgresql|io/outboxcdc)/.*");
+    private static final Pattern CHECKED =
+            Pattern.compile("(io/debezium|org/postgresql|org/apache/kafka|com/fasterxml|org/slf4j|io/outboxcdc)/.*");
 
     private final TypePool types;
 

@@ -23,7 +23,7 @@ import java.util.jar.JarFile;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-/** The jar is compiled against one Debezium, so only this finds a member that another supported version or its driver lacks. */
+/** The jar is compiled against one Debezium and one Kafka, so only this finds a member that another supported version lacks. */
 @Tag("ci")
 @RequiresProgram("mvn")
 class UpstreamLinksIT {
@@ -42,10 +42,30 @@ class UpstreamLinksIT {
             // Only a version that has these types produces a column of them.
             "internal/smt/decode/TimeFormat needs io/debezium/time/Structured.*", "3.7");
 
+    private static final String DEBEZIUM = System.getProperty("debezium.version");
+    private static final String CONNECT =
+            TestHome.path().resolve("demo/local-stack/target/runtime/connect").toString();
+
+    @ParameterizedTest
+    @MethodSource("io.outboxcdc.it.fixture.Releases#connectMinors")
+    void everyLinkedMemberOfTheWorkerExists(String version) throws Exception {
+        assertThat(problems(ReleasedBuild.routerJar(TestHome.path()), Releases.connect(version), DEBEZIUM))
+                .isEmpty();
+    }
+
+    @Test
+    void aClassThatALaterKafkaHasMovedIsFound() throws Exception {
+        Path jar = ReleasedBuild.routerJar(ReleasedBuild.V0_11_0.home());
+
+        assertThat(problems(jar, Releases.connect("4.4.0"), DEBEZIUM))
+                .contains("internal/connector/recovery/ListReader needs org/apache/kafka/common/utils/ThreadUtils");
+    }
+
     @ParameterizedTest
     @MethodSource("io.outboxcdc.it.fixture.Releases#debeziumMinors")
     void everyLinkedOrOverriddenMemberExists(String version) throws Exception {
-        assertThat(problems(ReleasedBuild.routerJar(TestHome.path()), version)).isEmpty();
+        assertThat(problems(ReleasedBuild.routerJar(TestHome.path()), CONNECT, version))
+                .isEmpty();
     }
 
     @Test
@@ -56,14 +76,17 @@ class UpstreamLinksIT {
                 .toJar(folder.resolve("probe.jar").toFile())
                 .toPath();
 
-        assertThat(problems(jar, "3.3.2.Final")).singleElement().asString().contains("getStreamingSource");
-        assertThat(problems(jar, System.getProperty("debezium.version"))).isEmpty();
+        assertThat(problems(jar, CONNECT, "3.3.2.Final"))
+                .singleElement()
+                .asString()
+                .contains("getStreamingSource");
+        assertThat(problems(jar, CONNECT, DEBEZIUM)).isEmpty();
     }
 
-    private static List<String> problems(Path jar, String version) throws Exception {
+    private static List<String> problems(Path jar, String connect, String version) throws Exception {
         List<String> problems = new ArrayList<>();
-        try (URLClassLoader newest = loader(jar, System.getProperty("debezium.version"));
-                URLClassLoader tested = loader(jar, version);
+        try (URLClassLoader newest = loader(jar, CONNECT, DEBEZIUM);
+                URLClassLoader tested = loader(jar, connect, version);
                 JarFile classes = new JarFile(jar.toFile())) {
             Linkage compiled = new Linkage(newest);
             Linkage running = new Linkage(tested);
@@ -90,10 +113,7 @@ class UpstreamLinksIT {
                 .noneMatch(rule -> code.matches(rule.getKey()) && version.compareTo(rule.getValue()) < 0);
     }
 
-    private static URLClassLoader loader(Path jar, String version) throws Exception {
-        String connect = TestHome.path()
-                .resolve("demo/local-stack/target/runtime/connect")
-                .toString();
+    private static URLClassLoader loader(Path jar, String connect, String version) throws Exception {
         // As in a worker, Connect's API takes precedence over a copy in Debezium's archive.
         return UpstreamFieldsIT.loader(connect, jar.toString(), Releases.debezium(version));
     }

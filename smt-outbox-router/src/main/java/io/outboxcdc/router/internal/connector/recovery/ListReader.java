@@ -1,11 +1,11 @@
 package io.outboxcdc.router.internal.connector.recovery;
 
 import io.debezium.config.CommonConnectorConfig;
+import io.outboxcdc.router.internal.connector.DaemonThreads;
 import io.outboxcdc.router.internal.connector.continuity.ContinuityGuard;
 import io.outboxcdc.router.internal.connector.continuity.Session;
 import io.outboxcdc.router.internal.connector.continuity.StreamSettings;
 import io.outboxcdc.sql.internal.task.ListPosition;
-import org.apache.kafka.common.utils.ThreadUtils;
 import org.apache.kafka.common.utils.Utils;
 import org.apache.kafka.connect.errors.ConnectException;
 import org.apache.kafka.connect.source.SourceRecord;
@@ -69,8 +69,7 @@ final class ListReader implements AutoCloseable {
                 ? Math.min(config.getMaxQueueSizeInBytes(), MAX_BATCH_BYTES)
                 : MAX_BATCH_BYTES;
         session = StoredList.connect(settings);
-        executor = Executors.newSingleThreadExecutor(
-                ThreadUtils.createThreadFactory("outbox-list-" + settings.slot(), true));
+        executor = Executors.newSingleThreadExecutor(new DaemonThreads("outbox-list-" + settings.slot()));
         next = executor.submit(() -> read(start));
     }
 
