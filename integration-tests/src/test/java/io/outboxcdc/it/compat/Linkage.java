@@ -79,7 +79,8 @@ final class Linkage {
     }
 
     private boolean hasMember(String owner, String signature) {
-        return hierarchy(owner).stream()
+        // The JVM finds Object's methods through an interface too.
+        return Stream.concat(hierarchy(owner).stream(), hierarchy("java/lang/Object").stream())
                 .limit(signature.startsWith("<init>") ? 1 : Long.MAX_VALUE)
                 .<ByteCodeElement>flatMap(
                         type -> Stream.concat(type.getDeclaredFields().stream(), type.getDeclaredMethods().stream()))

@@ -42,6 +42,14 @@ class UpstreamLinksIT {
             // Only a version that has these types produces a column of them.
             "internal/smt/decode/TimeFormat needs io/debezium/time/Structured.*", "3.7");
 
+    /** The same for Kafka Connect. */
+    private static final Map<String, String> NEEDED_FROM_CONNECT = Map.of(
+            // Only a version that declares one of these methods calls it.
+            "OutboxConverter overrides no close", "4.1",
+            "OutboxConverter overrides no version", "4.3",
+            // The JVM ignores a missing annotation.
+            ".* needs org/apache/kafka/common/annotation/InterfaceAudience.*", "4.4");
+
     private static final String DEBEZIUM = System.getProperty("debezium.version");
     private static final String CONNECT =
             TestHome.path().resolve("demo/local-stack/target/runtime/connect").toString();
@@ -50,6 +58,7 @@ class UpstreamLinksIT {
     @MethodSource("io.outboxcdc.it.fixture.Releases#connectMinors")
     void everyLinkedMemberOfTheWorkerExists(String version) throws Exception {
         assertThat(problems(ReleasedBuild.routerJar(TestHome.path()), Releases.connect(version), DEBEZIUM))
+                .filteredOn(problem -> isNeeded(problem, version, NEEDED_FROM_CONNECT))
                 .isEmpty();
     }
 
@@ -95,7 +104,7 @@ class UpstreamLinksIT {
                     .toList()) {
                 ClassReader file = new ClassReader(classes.getInputStream(entry));
                 String name = file.getClassName().replace("io/outboxcdc/router/", "");
-                if (!isNeeded(name, version)) {
+                if (!isNeeded(name, version, NEEDED_FROM)) {
                     continue;
                 }
                 running.unresolved(file).forEach(member -> problems.add(name + " needs " + member));
@@ -105,11 +114,13 @@ class UpstreamLinksIT {
                         .forEach(method -> problems.add(name + " overrides no " + method));
             }
         }
-        return problems.stream().filter(problem -> isNeeded(problem, version)).toList();
+        return problems.stream()
+                .filter(problem -> isNeeded(problem, version, NEEDED_FROM))
+                .toList();
     }
 
-    private static boolean isNeeded(String code, String version) {
-        return NEEDED_FROM.entrySet().stream()
+    private static boolean isNeeded(String code, String version, Map<String, String> neededFrom) {
+        return neededFrom.entrySet().stream()
                 .noneMatch(rule -> code.matches(rule.getKey()) && version.compareTo(rule.getValue()) < 0);
     }
 
