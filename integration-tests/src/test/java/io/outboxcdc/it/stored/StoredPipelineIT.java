@@ -24,11 +24,14 @@ import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
+import java.util.UUID;
 import java.util.stream.Stream;
 
 import static io.outboxcdc.it.fixture.TestStacks.SOON;
+import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
+import static org.junit.jupiter.api.Assumptions.assumeTrue;
 
 /** Each release's database and topics are restored on a stack, where the current commands and connector continue from them. */
 @Tag("ci")
@@ -81,10 +84,12 @@ class StoredPipelineIT extends OnSharedPipeline {
         JsonNode letters = run(3, "deadletters list --include-resolved").json().path("letters");
 
         assertThat(idsWith(letters, "state", "unresolved"))
-                .containsExactlyInAnyOrderElementsOf(release.events("letter", "relay letter"));
+                .containsExactlyInAnyOrderElementsOf(release.events("letter", "relay letter", "oversized"));
         assertThat(idsWith(letters, "state", "discarded")).isEqualTo(release.events("discarded"));
         assertThat(idsWith(letters, "state", "redriven")).isEqualTo(release.events("redriven"));
-        assertThat(letters.findValuesAsText("reason")).containsOnly("HEADERS_NOT_OBJECT");
+        assertThat(idsWith(letters, "reason", "RECORD_TOO_LARGE")).isEqualTo(release.events("oversized"));
+        assertThat(idsWith(letters, "reason", "HEADERS_NOT_OBJECT"))
+                .hasSize(letters.size() - release.events("oversized").size());
         assertThat(run(0, "deadletters show --payload " + release.event("relay letter"))
                         .output())
                 .contains("Zürich", "30.50");
@@ -165,6 +170,21 @@ class StoredPipelineIT extends OnSharedPipeline {
                     .usingRecursiveFieldByFieldElementComparatorIgnoringFields("offset", "timestamp")
                     .isEqualTo(release.records("released-records.json").subList(1, 3));
         }
+    }
+
+    @Test
+    @Order(3)
+    void theCopyOfADeletedRowIsRedrivenWhole() throws Exception {
+        assumeTrue(release.minor() >= 12, "Earlier releases kept no copies.");
+        String id = release.event("oversized");
+        outbox.execute("DELETE FROM outbox WHERE id = '" + id + "'");
+
+        run(0, "deadletters redrive --rebuild --yes " + id);
+
+        assertThat(topics.await("outbox.event.parcel", UUID.fromString(id), SOON)
+                        .value())
+                .asString(UTF_8)
+                .isEqualTo('"' + "x".repeat(5000) + '"');
     }
 
     private static List<String> idsWith(JsonNode list, String key, String value) {

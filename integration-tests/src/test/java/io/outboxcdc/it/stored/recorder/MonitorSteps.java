@@ -19,10 +19,12 @@ record MonitorSteps(RecordedPipeline pipeline, Path work) {
     void recordFindingsAndState() throws Exception {
         Path state = work.resolve("monitor.state");
         pipeline.outbox.execute("ALTER ROLE outbox_monitor PASSWORD 'monitor'");
+        pipeline.outbox.execute("ALTER ROLE outbox_recovery PASSWORD 'recovery'");
         try (TestWebhook webhook = new TestWebhook();
                 MonitorProcess monitor = MonitorProcess.start(
                         pipeline.recording.home(), configuration(state, webhook), work.resolve("monitor.log"))) {
             pipeline.awaitTrue("EXISTS (TABLE outbox_audit_mark)");
+            pipeline.awaitTrue("connector_settings IS NOT NULL FROM outbox_slot");
             pipeline.write("audited", "invoice", "2");
             pipeline.events.put("missing", pipeline.outbox.insertUnpublished());
             UUID accepted = pipeline.outbox.insertUnpublished();
@@ -50,6 +52,8 @@ record MonitorSteps(RecordedPipeline pipeline, Path work) {
                 databases=main
                 database.main.jdbc.url=%s
                 database.main.password=monitor
+                database.main.recovery.user=outbox_recovery
+                database.main.recovery.password=recovery
                 database.main.audit.enabled=on
                 database.main.audit.interval=1s
                 connect.clusters=main

@@ -62,6 +62,7 @@ class ReleaseRecorder {
             deliver();
             parkMessage();
             writeLetters();
+            writeIncompleteLetter();
             new OwnTableSteps(pipeline).recordIdlePartitionsAndRecovery();
             new MonitorSteps(pipeline, work).recordFindingsAndState();
             pipeline.write("after quiet", "invoice", "3");
@@ -117,7 +118,7 @@ class ReleaseRecorder {
     private void parkMessage() throws Exception {
         pipeline.write("parked", "order", ParkingConsumer.FAILING_KEY);
         pipeline.awaitRecord(ORDERS, pipeline.write("after parked", "order", ParkingConsumer.FAILING_KEY));
-        try (InboxConsumer unused = ParkingConsumer.start(stack.postgres().jdbcUrl(), stack.bootstrapServers())) {
+        try (InboxConsumer _ = ParkingConsumer.start(stack.postgres().jdbcUrl(), stack.bootstrapServers())) {
             pipeline.awaitTrue(
                     "count(*) = 2 AND bool_or(state = 'parked') AND (SELECT count(*) = 3 FROM inbox) FROM inbox_message");
         }
@@ -133,6 +134,24 @@ class ReleaseRecorder {
         pipeline.write("first follower", "order", "held");
         pipeline.write("second follower", "order", "held");
         pipeline.awaitTrue("count(*) = 3 FROM outbox_waiting");
+    }
+
+    /** The letter omits the payload, so the task copies the row. A low limit keeps the fixture small. */
+    private void writeIncompleteLetter() throws Exception {
+        String deployed = Files.readString(recording.file("connector.json"));
+        Map<String, String> limited = pipeline.shippedSettings();
+        limited.put(ConnectorVariant.ROUTER + "max.record.bytes", "4000");
+        pipeline.stop(NAME);
+        stack.connect().put(NAME, ConnectorVariant.json(limited));
+        UUID id = outbox.insert(OutboxRow.of("parcel").key("large").payload('"' + "x".repeat(5000) + '"'));
+        pipeline.events.put("oversized", id);
+        stack.connect().resume(NAME);
+        pipeline.awaitRecord(LETTERS, id);
+        pipeline.awaitTrue("count(*) = 1 FROM outbox_kept_copy");
+        pipeline.awaitConfirmed(NAME);
+        pipeline.stop(NAME);
+        stack.connect().put(NAME, deployed);
+        stack.connect().resume(NAME);
     }
 
     /** Runs the statement that the commands print for a deliberate move to another Kafka cluster. */
@@ -183,7 +202,7 @@ class ReleaseRecorder {
         try (Connection blocker = outbox.connect();
                 Statement statement = blocker.createStatement()) {
             statement.execute("BEGIN; SELECT FROM outbox WHERE published_at IS NULL FOR UPDATE");
-            try (RelayProcess unused = relay()) {
+            try (RelayProcess _ = relay()) {
                 pipeline.awaitRecord("outbox.event.invoice", unmarked);
             }
             outbox.execute(
