@@ -16,6 +16,8 @@
   <properties>
     <!-- The last Debezium release with test jars on Maven Central. This module uses it throughout. -->
     <debezium.version>3.6.1.Final</debezium.version>
+    <!-- The newest Kafka that it runs on. -->
+    <kafka.version>4.3.2</kafka.version>
   </properties>
 
   <dependencies>

@@ -1,5 +1,6 @@
 package io.outboxcdc.it.compat;
 
+import io.outboxcdc.it.faults.WorkerInstallation;
 import io.outboxcdc.it.fixture.CommandResult;
 import io.outboxcdc.it.fixture.ConnectCalls;
 import io.outboxcdc.it.fixture.ConnectorVariant;
@@ -10,13 +11,15 @@ import io.outboxcdc.it.fixture.OutboxTable;
 import io.outboxcdc.it.fixture.Outboxctl;
 import io.outboxcdc.it.fixture.RelayProcess;
 import io.outboxcdc.it.fixture.ReleasedBuild;
+import io.outboxcdc.it.fixture.Releases;
+import io.outboxcdc.it.fixture.SharedPipeline;
 import io.outboxcdc.it.fixture.Shell;
-import io.outboxcdc.it.fixture.TestHome;
 import io.outboxcdc.it.fixture.TestStacks;
 import io.outboxcdc.it.fixture.Topics;
 import io.outboxcdc.it.fixture.VerifyRun;
 import io.outboxcdc.sql.SqlScripts;
 import io.outboxcdc.stack.LocalStack;
+import io.outboxcdc.stack.StackOptions;
 import io.outboxcdc.stack.StartupProgress;
 
 import java.io.IOException;
@@ -49,8 +52,12 @@ final class ReleasedPipeline implements AutoCloseable {
         this.folder = folder;
         plugins = Files.createDirectory(folder.resolve("plugins"));
         ReleasedBuild.installPlugin(release, plugins);
+        // The release's recovery does not run on Connect 4.4.
+        WorkerInstallation worker = WorkerInstallation.in(folder.resolve("home"));
+        Releases.install(worker, "4.3.2", Releases.CURRENT);
+        SharedPipeline.stopIdle();
         stack = LocalStack.start(
-                TestHome.options().withWorkerSettings(Map.of("plugin.path", plugins.toString())),
+                StackOptions.of(worker.home()).withWorkerSettings(Map.of("plugin.path", plugins.toString())),
                 StartupProgress.SILENT);
         outbox = new OutboxTable(stack.postgres());
         topics = new Topics(stack);

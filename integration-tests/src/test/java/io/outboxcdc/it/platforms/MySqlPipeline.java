@@ -1,15 +1,18 @@
 package io.outboxcdc.it.platforms;
 
+import io.outboxcdc.it.faults.WorkerInstallation;
 import io.outboxcdc.it.fixture.ConnectorVariant;
 import io.outboxcdc.it.fixture.DocumentedBlocks;
 import io.outboxcdc.it.fixture.Outboxctl;
 import io.outboxcdc.it.fixture.ReleasedBuild;
 import io.outboxcdc.it.fixture.Releases;
+import io.outboxcdc.it.fixture.SharedPipeline;
 import io.outboxcdc.it.fixture.TestHome;
 import io.outboxcdc.it.fixture.Topics;
 import io.outboxcdc.pipeline.connect.ReportedState;
 import io.outboxcdc.stack.JvmProfile;
 import io.outboxcdc.stack.LocalStack;
+import io.outboxcdc.stack.StackOptions;
 import io.outboxcdc.stack.StartupProgress;
 import org.apache.commons.io.FileUtils;
 
@@ -45,6 +48,7 @@ public final class MySqlPipeline implements AutoCloseable {
     private final Path folder;
     private final Path plugin;
     private final String discovery;
+    private final WorkerInstallation worker;
     private Path build;
     private LocalStack stack;
     private Topics topics;
@@ -52,6 +56,7 @@ public final class MySqlPipeline implements AutoCloseable {
     public MySqlPipeline(MySqlServer.Flavor flavor, Path folder) throws Exception {
         this.folder = folder;
         server = new MySqlServer(flavor, folder);
+        worker = WorkerInstallation.in(folder.resolve("home"));
         // Covers Connect's default as well as the shipped mode, which is faster.
         discovery = flavor == MySqlServer.Flavor.MYSQL ? "hybrid_warn" : "service_load";
         plugin = Files.createDirectories(
@@ -66,6 +71,7 @@ public final class MySqlPipeline implements AutoCloseable {
     /** Takes the router and the table script from a built checkout. The worker must not be running. */
     public void use(Path build, String debezium) throws IOException, InterruptedException {
         this.build = build;
+        Releases.install(worker, Releases.newestConnectFor(debezium), Releases.CURRENT);
         Path name = plugin.getFileName();
         FileUtils.cleanDirectory(plugin.toFile());
         String jars = Releases.fetch(
@@ -80,8 +86,9 @@ public final class MySqlPipeline implements AutoCloseable {
         server.sql("mysql", "CREATE DATABASE `" + MySqlServer.DATABASE + "`");
         applyScript();
         server.sql(documentedSql("Install", 0));
+        SharedPipeline.stopIdle();
         stack = LocalStack.start(
-                TestHome.options()
+                StackOptions.of(worker.home())
                         .withJvms(jvms)
                         .withWorkerSettings(Map.of(
                                 "plugin.discovery",

@@ -58,7 +58,7 @@ final class ReadmePipeline implements AutoCloseable {
 
     /** Takes effect at the worker's next start. */
     void install(String debezium) throws IOException, InterruptedException {
-        Releases.install(installation, Releases.CURRENT, debezium);
+        Releases.install(installation, Releases.newestConnectFor(debezium), debezium);
     }
 
     /** The README's file with this database's address and password. */

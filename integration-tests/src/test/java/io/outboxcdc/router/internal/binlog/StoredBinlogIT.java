@@ -62,7 +62,7 @@ class StoredBinlogIT {
         assertThat(BinlogOffset.of(offset).file()).isEqualTo(end.file());
         assertThat(BinlogOffset.of(offset).position()).isBetween(1L, end.position());
 
-        String url = "jdbc:mariadb://127.0.0.1:" + server.port + "/?user=root";
+        String url = "jdbc:mariadb://127.0.0.1:" + server.port + "/?user=root&sslMode=disable";
         try (JdbcConnection jdbc =
                 new JdbcConnection(JdbcConfiguration.empty(), config -> DriverManager.getConnection(url), "`", "`")) {
             UnreadRows unread = UnreadRows.after(offset, new TableId(MySqlServer.DATABASE, null, "outbox"), jdbc);
