@@ -349,8 +349,8 @@ class VerifyIT extends VerifiedPipeline {
             server.run(
                     "CREATE TABLE outbox (id uuid, aggregate_type text, aggregate_id text, payload text) PARTITION BY LIST (aggregate_type)",
                     "CREATE TABLE outbox_rest PARTITION OF outbox DEFAULT",
-                    "CREATE TABLE outbox_partition ()",
-                    "CREATE TABLE outbox_slot ()",
+                    "CREATE TABLE outbox_partition (sealed_lsn pg_lsn)",
+                    "CREATE TABLE outbox_slot (registered_lsn pg_lsn)",
                     "INSERT INTO outbox VALUES (gen_random_uuid(), 'order', '1', '{not-to-be-shown')",
                     "CREATE ROLE reader LOGIN",
                     "GRANT SELECT ON outbox TO reader");
