@@ -193,7 +193,6 @@ class ModulithMigrationIT {
                 JsonPath.parse(running)
                         .put("$", "transforms.outbox.route.topic.replacement", "${routedByValue}")
                         .put("$", "transforms.outbox.route.topic.allow.list", String.join(",", TOPICS))
-                        .delete("$['transforms.outbox.route.topic.max.count']")
                         .jsonString());
         try (Program deploy = Program.start(
                 folder,

@@ -1,5 +1,6 @@
 package io.outboxcdc.it.compat;
 
+import com.fasterxml.jackson.databind.JsonNode;
 import io.outboxcdc.it.faults.WorkerInstallation;
 import io.outboxcdc.it.fixture.ConnectCalls;
 import io.outboxcdc.it.fixture.ConnectorVariant;
@@ -194,24 +195,29 @@ class SupportedVersionsIT {
         }
     }
 
-    /** Connect quotes an invalid value in its answer, so validation shows what the README's provider has resolved. */
+    /** An unresolved reference is no number, so validation shows whether the README's provider has read the file. */
     private void assertOnlyTheSecretsFolderIsRead(ConnectorVariant connector) throws Exception {
         Path secrets = pipeline.stack().workFolder().resolve("connect");
-        Path inside = Files.writeString(secrets.resolve("inside"), "key=of-the-connector");
-        Path outside = Files.writeString(secrets.resolveSibling("connect-outside"), "key=of-the-worker");
+        Path inside = Files.writeString(secrets.resolve("inside"), "key=1000");
+        Path outside = Files.writeString(secrets.resolveSibling("connect-outside"), "key=1000");
 
-        assertThat(validation(connector, inside)).contains("of-the-connector");
+        assertThat(errorsOfANumberFrom(inside, connector)).isEmpty();
         for (Path file : List.of(outside, secrets.resolve("../connect-outside"))) {
-            assertThat(validation(connector, file)).doesNotContain("of-the-worker");
+            assertThat(errorsOfANumberFrom(file, connector)).isNotEmpty();
         }
     }
 
-    private String validation(ConnectorVariant connector, Path file) throws Exception {
+    private JsonNode errorsOfANumberFrom(Path file, ConnectorVariant connector) throws Exception {
+        String number = "errors.retry.timeout";
         Map<String, String> settings = ConnectorVariant.settings(connector.json());
-        settings.put("errors.retry.timeout", "${file:" + file + ":key}");
+        settings.put(number, "${file:" + file + ":key}");
         return new ConnectClient(pipeline.stack().connectUrl(), Optional.empty(), Optional.empty(), SOON)
                 .validate(name, settings)
-                .toString();
+                .valueStream()
+                .filter(setting -> setting.at("/value/name").asText().equals(number))
+                .findFirst()
+                .orElseThrow()
+                .requiredAt("/value/errors");
     }
 
     private String awaitFailure() {

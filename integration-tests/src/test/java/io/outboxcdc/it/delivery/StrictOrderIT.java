@@ -183,6 +183,7 @@ class StrictOrderIT extends OperatedPipeline {
     @Test
     void anOwnTableHoldsAfterARowWithoutAnId() throws Exception {
         run(0, "init " + folder.resolve("own") + " --name=own --table=Events --strict-order");
+        InitCommandIT.fitToLocalStack(folder.resolve("own"));
         outbox.execute(
                 "CREATE TABLE \"Events\" (id uuid, aggregate_type text, aggregate_id bigint, event_type text, payload bytea, headers json, amount numeric DEFAULT 1.5, tags text[] DEFAULT '{a}')");
         try (Connection connection = pipeline.stack().postgres().connect()) {

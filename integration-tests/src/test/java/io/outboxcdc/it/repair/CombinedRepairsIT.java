@@ -76,8 +76,11 @@ class CombinedRepairsIT extends OperatedPipeline {
             Event letter = new Event(1, "a", 0, Defect.TOO_LARGE);
             own.awaitConfirmed(own.shards.get(0));
             if (kind.equals("undecodable")) {
-                own.execute(
-                        "ALTER PUBLICATION undecodable SET TABLE outbox;" + USE_ENUM + WRITE_AND_DROP_ENUM, letter.id);
+                own.execute("ALTER PUBLICATION undecodable SET TABLE outbox;" + USE_ENUM);
+                // A changed publication suspends retention, until a command has compared the outbox with Kafka.
+                own.awaitConfirmed(own.shards.get(0));
+                own.run("maintain").expect(0);
+                own.execute(WRITE_AND_DROP_ENUM, letter.id);
             } else {
                 own.write(List.of(letter));
             }

@@ -271,7 +271,7 @@ class SecuredPipelineIT {
 
         UUID event = outbox.insert(OutboxRow.of("invoice"));
 
-        awaitFailure("Not authorized to describe topic(s) 'elsewhere.invoice'");
+        awaitFailure("Not authorized to access topics: [elsewhere.invoice]");
         assertThat(doctor(3, "outbox-operator"))
                 .contains("User:outbox-connector --operation Write", "--topic elsewhere.");
         deploy(secured.connector());
