@@ -139,7 +139,8 @@ class DelayedEventsIT {
                     .executeWithoutResult(status -> ReflectionTestUtils.invokeMethod(timeouts, "start", 7L));
             span.end();
 
-            assertThat(CompletableFuture.runAsync(() -> ReflectionTestUtils.invokeMethod(timeouts, "publishDue")))
+            assertThat(CompletableFuture.runAsync(
+                            () -> ReflectionTestUtils.invokeMethod(timeouts, "publishDue"), Thread.ofPlatform()::start))
                     .succeedsWithin(Program.PATIENCE);
 
             assertThat(database.queryForObject("SELECT headers ->> 'traceparent' FROM outbox", String.class))

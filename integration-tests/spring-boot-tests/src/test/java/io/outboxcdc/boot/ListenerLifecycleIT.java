@@ -95,7 +95,7 @@ class ListenerLifecycleIT extends ListenerFixture {
                     .get(0);
             eventually(() -> assertThat(child.isContainerPaused()).isTrue());
             assertThat(container.isContainerPaused()).isFalse();
-            closed = CompletableFuture.runAsync(context::close);
+            closed = CompletableFuture.runAsync(context::close, Thread.ofPlatform()::start);
             await().during(Duration.ofSeconds(2)).until(listeners::isRunning);
         } finally {
             listeners.finish.countDown();

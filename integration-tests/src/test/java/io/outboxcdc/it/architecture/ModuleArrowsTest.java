@@ -13,6 +13,8 @@ import java.nio.file.Files;
 import java.sql.Connection;
 import java.sql.ResultSet;
 import java.sql.Statement;
+import java.util.concurrent.CompletableFuture;
+import java.util.function.Supplier;
 
 import static com.tngtech.archunit.base.DescribedPredicate.alwaysTrue;
 import static com.tngtech.archunit.base.DescribedPredicate.not;
@@ -317,6 +319,17 @@ class ModuleArrowsTest {
                 .orShould()
                 .callMethodWhere(target(owner(assignableTo(Connection.class))).and(not(target(name("close")))))
                 .because("commands only parse, prompt and print")
+                .check(OURS);
+    }
+
+    @Test
+    void noTaskRunsInTheCommonPool() {
+        noClasses()
+                .should()
+                .callMethod(CompletableFuture.class, "supplyAsync", Supplier.class)
+                .orShould()
+                .callMethod(CompletableFuture.class, "runAsync", Runnable.class)
+                .because("on two cores it has one thread, on which HTTP responses and the exits of processes also wait")
                 .check(OURS);
     }
 }

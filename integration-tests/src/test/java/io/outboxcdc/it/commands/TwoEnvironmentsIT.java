@@ -114,7 +114,8 @@ class TwoEnvironmentsIT {
 
     @BeforeAll
     static void start() throws SQLException {
-        CompletableFuture<Environment> other = CompletableFuture.supplyAsync(Environment::start);
+        CompletableFuture<Environment> other =
+                CompletableFuture.supplyAsync(Environment::start, Thread.ofPlatform()::start);
         try {
             production = Environment.start();
         } finally {

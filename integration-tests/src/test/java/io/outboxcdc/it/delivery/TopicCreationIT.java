@@ -47,7 +47,7 @@ class TopicCreationIT {
             await().atMost(SOON).until(() -> topics.names().contains("__debezium-heartbeat.outbox"));
             StackProcess broker = stack.brokers().get(2);
 
-            CompletableFuture<Void> shutdown = CompletableFuture.runAsync(broker::stop);
+            CompletableFuture<Void> shutdown = CompletableFuture.runAsync(broker::stop, Thread.ofPlatform()::start);
             for (int type = 0; type < 20 && !shutdown.isDone(); type++) {
                 topics.await("outbox.event.t" + type, outbox.insert(OutboxRow.of("t" + type)), SOON);
             }

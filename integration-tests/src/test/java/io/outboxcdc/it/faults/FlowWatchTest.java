@@ -17,11 +17,13 @@ class FlowWatchTest {
         FlowWatch flow = new FlowWatch();
         UUID id = UUID.randomUUID();
         AtomicBoolean over = new AtomicBoolean();
-        CompletableFuture<Void> reader = CompletableFuture.runAsync(() -> {
-            while (!over.get()) {
-                flow.arrived(id);
-            }
-        });
+        CompletableFuture<Void> reader = CompletableFuture.runAsync(
+                () -> {
+                    while (!over.get()) {
+                        flow.arrived(id);
+                    }
+                },
+                Thread.ofPlatform()::start);
 
         try {
             for (int fault = 0; fault < 200_000; fault++) {

@@ -61,7 +61,7 @@ class ShardCutoverIT extends PipelineTrials {
                 CREATE FUNCTION slow() RETURNS trigger LANGUAGE plpgsql AS 'BEGIN PERFORM pg_sleep(1); RETURN NULL; END';
                 CREATE TRIGGER slow BEFORE UPDATE OF delivered_lsn ON outbox_slot EXECUTE FUNCTION slow()""");
         CompletableFuture<Void> stopped =
-                CompletableFuture.runAsync(() -> connect().stop("outbox"));
+                CompletableFuture.runAsync(() -> connect().stop("outbox"), Thread.ofPlatform()::start);
         awaitFree("outbox");
         migrate("reshard_2_retire");
         stopped.join();

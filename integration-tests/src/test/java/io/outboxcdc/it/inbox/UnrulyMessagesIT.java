@@ -341,7 +341,7 @@ class UnrulyMessagesIT extends ConsumerFixture {
                 builder -> builder.storeFirst());
         send(1, 1);
         busy.await();
-        CompletableFuture<Void> closing = CompletableFuture.runAsync(ending::close);
+        CompletableFuture<Void> closing = CompletableFuture.runAsync(ending::close, Thread.ofPlatform()::start);
         try (Running next = consume(effects)) {
             stack.send(name, "other", 1);
             stack.flush();

@@ -68,7 +68,8 @@ public record DoctorReport(Pipeline pipeline, List<Finding> findings) {
             Consumer<String> status)
             throws InterruptedException {
         // Read Kafka and Connect concurrently, so that their timeouts do not add up.
-        CompletableFuture<Optional<Finding>> probe = CompletableFuture.supplyAsync(() -> KafkaOutage.check(request));
+        CompletableFuture<Optional<Finding>> probe =
+                CompletableFuture.supplyAsync(() -> KafkaOutage.check(request), Thread::startVirtualThread);
         Reading<Map<String, ConnectorFacts>> listing = new ConnectReader(cluster, timeout).read();
         Optional<Finding> kafkaOutage = probe.join();
         DeploymentRequest reachable = kafkaOutage.isPresent() ? withoutKafka(request) : request;

@@ -253,16 +253,18 @@ class PollingSqlIT extends EachPostgresVersion {
                 ConstantWriters writers = ConstantWriters.start(database, 2, "2s")) {
             reader.setAutoCommit(false);
             query.execute("SELECT count(*) FROM outbox");
-            CompletableFuture<?> altered = CompletableFuture.supplyAsync(() -> {
-                try {
-                    return polling()
-                            .with("outbox.max_record_bytes", "2000000")
-                            .with("outbox.polling_notify", "off")
-                            .applyTo(installer);
-                } catch (SQLException e) {
-                    throw new CompletionException(e);
-                }
-            });
+            CompletableFuture<?> altered = CompletableFuture.supplyAsync(
+                    () -> {
+                        try {
+                            return polling()
+                                    .with("outbox.max_record_bytes", "2000000")
+                                    .with("outbox.polling_notify", "off")
+                                    .applyTo(installer);
+                        } catch (SQLException e) {
+                            throw new CompletionException(e);
+                        }
+                    },
+                    Thread.ofPlatform()::start);
             query.execute("SELECT pg_sleep(4)");
             assertThat(altered).isNotDone();
 

@@ -155,8 +155,9 @@ class PartitionLocksIT extends EachPostgresVersion {
                 open.setTransactionIsolation(Connection.TRANSACTION_REPEATABLE_READ);
                 report.execute("SELECT count(*) FROM pg_class");
 
-                CompletableFuture<?> round =
-                        byProcedure ? CompletableFuture.runAsync(this::call) : upkeep.roundInBackground();
+                CompletableFuture<?> round = byProcedure
+                        ? CompletableFuture.runAsync(this::call, Thread.ofPlatform()::start)
+                        : upkeep.roundInBackground();
                 String limit = byProcedure ? "7 s" : "11 s";
                 Awaitility.await()
                         .atMost(SOON)

@@ -153,8 +153,14 @@ public class SchemaUpgradeIT extends EachPostgresVersion {
             schema(database, "apply", "--wait=0s").expect(1);
             assertThat(schema(database, "status").expect(3).at("/outbox/pending"))
                     .contains("20_outbox.sql");
-            CompletableFuture<CommandResult> rerun = CompletableFuture.supplyAsync(() -> Outboxctl.run(
-                    Map.of("JDBC_URL", database.url("postgres")), progress::set, "schema", "apply", "--output=json"));
+            CompletableFuture<CommandResult> rerun = CompletableFuture.supplyAsync(
+                    () -> Outboxctl.run(
+                            Map.of("JDBC_URL", database.url("postgres")),
+                            progress::set,
+                            "schema",
+                            "apply",
+                            "--output=json"),
+                    Thread.ofPlatform()::start);
             await().atMost(Duration.ofMinutes(2)).until(() -> progress.get().contains("retrying"));
             writers.awaitProgress();
             assertThat(schema(database, "apply", "--wait=0s").expect(1).errors())

@@ -164,7 +164,8 @@ class SlotIT extends EachPostgresVersion {
                 Statement statement = writer.createStatement()) {
             writer.setAutoCommit(false);
             statement.execute("CREATE TABLE business ()");
-            CompletableFuture<List<Applied>> applied = CompletableFuture.supplyAsync(this::applyQuietly);
+            CompletableFuture<List<Applied>> applied =
+                    CompletableFuture.supplyAsync(this::applyQuietly, Thread.ofPlatform()::start);
             Awaitility.await()
                     .atMost(Duration.ofMinutes(3))
                     .until(() -> database.query(SLOTS).contains("outbox"));

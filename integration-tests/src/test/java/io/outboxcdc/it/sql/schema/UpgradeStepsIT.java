@@ -64,9 +64,10 @@ class UpgradeStepsIT extends EachPostgresVersion {
     @Test
     void aProcedureThatCommitsCanStillWriteAnEvent() throws Exception {
         database.run("SELECT pg_advisory_lock(1)");
-        CompletableFuture<Void> procedure = CompletableFuture.runAsync(() -> {
-            try {
-                database.runAs("postgres", """
+        CompletableFuture<Void> procedure = CompletableFuture.runAsync(
+                () -> {
+                    try {
+                        database.runAs("postgres", """
                         DO $$ BEGIN
                             WHILE NOT pg_try_advisory_lock(1) LOOP
                                 COMMIT;
@@ -74,10 +75,11 @@ class UpgradeStepsIT extends EachPostgresVersion {
                             END LOOP;
                             %s;
                         END $$""".formatted(Events.INSERT));
-            } catch (SQLException e) {
-                throw new CompletionException(e);
-            }
-        });
+                    } catch (SQLException e) {
+                        throw new CompletionException(e);
+                    }
+                },
+                Thread.ofPlatform()::start);
         await().atMost(SOON)
                 .until(() -> database.one("SELECT count(*) FROM pg_stat_activity"
                                 + " WHERE query LIKE 'DO%' AND state = 'active'")
