@@ -192,6 +192,7 @@ class StrictOrderIT extends OperatedPipeline {
                     .applyTo(connection);
         }
         outbox.execute("ALTER ROLE own_outbox_cdc PASSWORD '" + pipeline.stack().cdcPassword() + "'");
+        outbox.execute("GRANT SELECT ON \"Events\" TO own_outbox_cdc");
         outbox.execute("CREATE PUBLICATION own_outbox FOR TABLE \"Events\" WITH (publish = 'insert')");
         outbox.execute("SELECT pg_create_logical_replication_slot('own_outbox', 'pgoutput')");
         UUID given = UUID.randomUUID();

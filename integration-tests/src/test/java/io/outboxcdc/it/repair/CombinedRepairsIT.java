@@ -76,11 +76,10 @@ class CombinedRepairsIT extends OperatedPipeline {
             Event letter = new Event(1, "a", 0, Defect.TOO_LARGE);
             own.awaitConfirmed(own.shards.get(0));
             if (kind.equals("undecodable")) {
-                own.execute("ALTER PUBLICATION undecodable SET TABLE outbox;" + USE_ENUM);
-                // A changed publication suspends retention, until a command has compared the outbox with Kafka.
-                own.awaitConfirmed(own.shards.get(0));
-                own.run("maintain").expect(0);
-                own.execute(WRITE_AND_DROP_ENUM, letter.id);
+                own.execute("ALTER PUBLICATION undecodable SET TABLE outbox");
+                // That change suspends all retention until a comparison with Kafka, for which this stands in.
+                own.execute("UPDATE outbox_slot SET compared_xid = pg_current_xact_id()::text::bigint");
+                own.execute(USE_ENUM + WRITE_AND_DROP_ENUM, letter.id);
             } else {
                 own.write(List.of(letter));
             }
