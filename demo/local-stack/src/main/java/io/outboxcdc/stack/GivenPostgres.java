@@ -18,10 +18,15 @@ final class GivenPostgres {
             WHERE attrelid = to_regclass('public.outbox_slot') AND has_column_privilege(attrelid, attnum, 'UPDATE')
             HAVING array_agg(attname) @> '{delivered_lsn}'""";
 
+    /** Logs the slot's own position, because a task can end before it has recorded that. */
     private static final String TAKE = """
-            WITH taken AS (UPDATE public.outbox_slot SET %s WHERE slot_name = ? AND delivered_at > registered_at RETURNING *)
+            WITH taken AS (
+                UPDATE public.outbox_slot r SET %s FROM pg_replication_slots s
+                WHERE r.slot_name = ? AND s.slot_name = r.slot_name
+                    AND (delivered_at > registered_at OR confirmed_flush_lsn > registered_lsn)
+                RETURNING r.slot_name, confirmed_flush_lsn)
             INSERT INTO public.outbox_slot_log (action, slot_name, to_lsn, lost)
-            SELECT 'advance', slot_name, delivered_lsn, 'taken by a temporary Kafka cluster' FROM taken""";
+            SELECT 'advance', slot_name, confirmed_flush_lsn, 'taken by a temporary Kafka cluster' FROM taken""";
 
     private GivenPostgres() {}
 
