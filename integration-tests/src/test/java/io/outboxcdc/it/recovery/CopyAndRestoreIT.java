@@ -156,7 +156,13 @@ class CopyAndRestoreIT {
                 }
                 own.deploy(
                         own.shards.get(0),
-                        Map.of("database.port", Integer.toString(restored.port()), "lsn.flush.mode", flushMode));
+                        Map.of(
+                                "database.port",
+                                Integer.toString(restored.port()),
+                                "lsn.flush.mode",
+                                flushMode,
+                                "accept.unsafe.settings",
+                                "lsn.flush.mode"));
                 servers.stack().connect().resume(name);
 
                 Outboxctl service = watch(address, name);
