@@ -84,7 +84,9 @@ class ReleaseRecorder {
     private void applyScripts() throws Exception {
         apply(
                 stack.postgres(),
-                SqlScripts.inFolder(recording.home().resolve("sql")).with("outbox.polling", "on"));
+                SqlScripts.inFolder(recording.home().resolve("sql"))
+                        .with("outbox.polling", "on")
+                        .with("outbox.existing_rows", "delivered"));
     }
 
     /** Those that Compose's volume has. */
