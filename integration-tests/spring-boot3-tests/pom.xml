@@ -23,6 +23,8 @@
     <commons-lang3.version>3.22.0</commons-lang3.version>
     <!-- Spring Boot 3.5's Kotlin 1.9 does not run on JDK 25. -->
     <kotlin.version>2.5.0</kotlin.version>
+    <!-- The daemon would outlive the build. -->
+    <kotlin.compiler.daemon>false</kotlin.compiler.daemon>
     <it.excluded.groups>benchmark | faults</it.excluded.groups>
     <it.rest.groups>!(${it.excluded.groups})</it.rest.groups>
     <spring-modulith.version>1.4.13</spring-modulith.version>
