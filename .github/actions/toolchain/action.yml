@@ -17,7 +17,8 @@ runs:
         SHA512: 7d3df2acfb4fd2a6e0e2bd19509e336484cc7c205e6c26bdba4cf5656a6513ee64d97e8de0350eb484b8e905c9b4b0058b9a14086293fed788599b593a3c16ff
       run: |
         cd "$RUNNER_TEMP"
-        curl -fsSo maven.tar.gz "https://repo.maven.apache.org/maven2/org/apache/maven/apache-maven/$VERSION/apache-maven-$VERSION-bin.tar.gz"
-        echo "$SHA512  maven.tar.gz" | sha512sum -c
-        tar xzf maven.tar.gz
+        # The runner's own Maven fetches the required one.
+        mvn -B -q dependency:copy -Dartifact="org.apache.maven:apache-maven:$VERSION:tar.gz:bin" -DoutputDirectory="$PWD"
+        echo "$SHA512  apache-maven-$VERSION-bin.tar.gz" | sha512sum -c
+        tar xzf "apache-maven-$VERSION-bin.tar.gz"
         echo "$PWD/apache-maven-$VERSION/bin" >>"$GITHUB_PATH"
