@@ -7,6 +7,7 @@ import io.outboxcdc.it.fixture.ConnectorVariant;
 import io.outboxcdc.it.fixture.ConvertedOutbox;
 import io.outboxcdc.it.fixture.DocumentedBlocks;
 import io.outboxcdc.it.fixture.OutboxTable;
+import io.outboxcdc.it.fixture.Outboxctl;
 import io.outboxcdc.it.fixture.Releases;
 import io.outboxcdc.it.fixture.RequiresProgram;
 import io.outboxcdc.it.fixture.SecuredPipeline;
@@ -135,6 +136,24 @@ class SupportedVersionsIT {
 
         connect().put(name, connector.withDebeziumsClass().json());
 
+        assertDeliveredOnce();
+    }
+
+    @Test
+    @Tag("full")
+    void deployRefusesAnOlderDebeziumOnTheNewestConnectUntilItIsUpgraded() throws Exception {
+        ConnectorVariant connector = prepare("4.4.0", "3.6.4.Final").withDeadLetters();
+        Path file = Files.writeString(home.resolve("connector.json"), connector.json());
+        String[] deploy = {"deploy", file.toString(), "--connector", name, "--dry-run"};
+        Map<String, String> environment = TestStacks.environment(pipeline.stack());
+
+        assertThat(Outboxctl.run(environment, deploy).expect(1).everything()).contains("[DEBEZIUM_VERSION]");
+
+        pipeline.stack().connectProcess().stop();
+        Releases.install(installation, "4.4.0", "3.7.1.Final");
+        pipeline.stack().connectProcess().start();
+        assertThat(Outboxctl.run(environment, deploy).everything()).doesNotContain("[DEBEZIUM_VERSION]");
+        connect().put(name, connector.json());
         assertDeliveredOnce();
     }
 

@@ -13,12 +13,12 @@ import java.util.function.Supplier;
 /** What the worker's Debezium version means for an update from Debezium's connector class to {@code OutboxConnector}. */
 record ClassSwitchReview(Pipeline running, Pipeline next) {
 
-    /** The suppliers read {@code /connector-plugins} and the connector's offsets. Other updates call neither. */
-    List<Finding> findings(Supplier<JsonNode> plugins, Supplier<JsonNode> offsets) {
+    /** {@code plugins} is the worker's {@code /connector-plugins}. Only a switch reads the connector's offsets. */
+    List<Finding> findings(JsonNode plugins, Supplier<JsonNode> offsets) {
         if (running.usesOutboxConnector() || !next.usesOutboxConnector()) {
             return List.of();
         }
-        PluginVersions debezium = PluginVersions.of(plugins.get(), "PostgresConnector");
+        PluginVersions debezium = PluginVersions.of(plugins, "PostgresConnector");
         if (debezium.areBefore(3, 2)) {
             return List.of(Finding.error(
                     "DEBEZIUM_VERSION",

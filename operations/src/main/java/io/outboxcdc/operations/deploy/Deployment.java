@@ -1,5 +1,6 @@
 package io.outboxcdc.operations.deploy;
 
+import com.fasterxml.jackson.databind.JsonNode;
 import io.outboxcdc.delivery.audit.RoutingChange;
 import io.outboxcdc.operations.recovery.SlotConnector;
 import io.outboxcdc.operations.schema.SchemaCheck;
@@ -116,10 +117,10 @@ public record Deployment(ConnectClient connect, ConnectReader connectReader, Dep
         Pipeline pipeline = Pipeline.of(meant);
         TlsReview.finding(pipeline, existing.map(ConnectorFacts::pipeline)).ifPresent(problems::add);
         List<Finding> checked = Checks.run(pipeline, facts);
+        JsonNode plugins = connect.get("/connector-plugins?connectorsOnly=false");
+        WorkerVersionReview.finding(pipeline.settings(), plugins).ifPresent(problems::add);
         problems.addAll(
-                pipeline.readsBinlog()
-                        ? BinlogGuardReview.adapt(checked, pipeline.settings(), connect.get("/connector-plugins"))
-                        : checked);
+                pipeline.readsBinlog() ? BinlogGuardReview.adapt(checked, pipeline.settings(), plugins) : checked);
         if (request.kafka().isPresent() && facts.kafka().isPresent()) {
             new LoginReview(request.kafka().get(), pipeline, existing.map(ConnectorFacts::pipeline))
                     .finding(facts.kafka().get())
@@ -152,8 +153,7 @@ public record Deployment(ConnectClient connect, ConnectReader connectReader, Dep
                     facts.database().map(Catalog::tables).orElse(List.of()))));
             existing.ifPresent(found -> problems.addAll(ofStop(found, pipeline)));
             existing.map(found -> new ClassSwitchReview(found.pipeline(), pipeline))
-                    .ifPresent(review -> problems.addAll(
-                            review.findings(() -> connect.get("/connector-plugins"), () -> connect.offsets(name()))));
+                    .ifPresent(review -> problems.addAll(review.findings(plugins, () -> connect.offsets(name()))));
             existing.map(found -> new SwitchReview(found.pipeline(), pipeline, request.database()))
                     .ifPresent(review -> problems.addAll(review.findings(
                             facts.database().map(Catalog::tables).orElse(List.of()))));

@@ -60,6 +60,6 @@ class ClassSwitchReviewTest {
         plugins.addObject().put("class", STOCK).put("version", version);
         return new ClassSwitchReview(
                         Pipeline.of(Map.of("connector.class", running)), Pipeline.of(Map.of("connector.class", next)))
-                .findings(() -> plugins, () -> offsets);
+                .findings(plugins, () -> offsets);
     }
 }
