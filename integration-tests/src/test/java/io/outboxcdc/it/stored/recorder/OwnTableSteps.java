@@ -49,6 +49,7 @@ record OwnTableSteps(RecordedPipeline pipeline) {
                 GRANT USAGE ON SCHEMA app TO outbox_cdc;
                 CREATE TABLE app.own (
                     id uuid PRIMARY KEY, aggregate_type text, aggregate_id text, event_type text, payload text, headers text);
+                GRANT SELECT ON app.own TO outbox_cdc;
                 CREATE PUBLICATION own FOR TABLE app.own""");
         pipeline.outbox.execute("SELECT pg_create_logical_replication_slot('own', 'pgoutput')");
         TestKafka.of(pipeline.stack).createTopics(List.of(new NewTopic("own.event.wide", 80, (short) 1)));

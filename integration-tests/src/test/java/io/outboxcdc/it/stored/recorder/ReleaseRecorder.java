@@ -252,9 +252,15 @@ class ReleaseRecorder {
         FileUtils.copyDirectory(files.toFile(), recording.file("init").toFile(), file -> file.isFile());
     }
 
+    /** It holds nothing, or the connector would refuse to take over. */
     private RelayProcess relay() throws Exception {
-        return RelayProcess.startFrom(
-                recording.home(), work, "relay", TestStacks.jdbcUrl(stack.postgres()), stack.bootstrapServers());
+        return RelayProcess.start(
+                recording.home(),
+                work,
+                "relay",
+                TestStacks.jdbcUrl(stack.postgres()),
+                stack.bootstrapServers(),
+                Map.of("router.on.invalid.event", "dead-letter"));
     }
 
     private static void apply(PostgresAddress database, SqlScripts scripts) throws Exception {
