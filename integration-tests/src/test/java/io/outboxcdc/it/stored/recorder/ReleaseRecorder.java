@@ -265,7 +265,8 @@ class ReleaseRecorder {
 
     private static void apply(PostgresAddress database, SqlScripts scripts) throws Exception {
         try (Connection connection = database.connect()) {
-            scripts.applyTo(connection);
+            // The server has two recorded databases.
+            scripts.with("outbox.shared_roles", "on").applyTo(connection);
         }
     }
 }
