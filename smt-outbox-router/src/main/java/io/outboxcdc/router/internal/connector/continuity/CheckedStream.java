@@ -144,6 +144,7 @@ final class CheckedStream {
         long position =
                 StoredPosition.of(lastStored).map(StoredPosition::commit).orElse(start);
         confirmed = Math.max(confirmed, Math.max(start, position));
+        receipts.recordAhead(confirmed);
         return SourceOffset.startingAt(Map.of(), confirmed, 0);
     }
 

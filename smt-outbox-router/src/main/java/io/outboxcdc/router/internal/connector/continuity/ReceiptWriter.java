@@ -11,6 +11,7 @@ import org.slf4j.LoggerFactory;
 
 import java.sql.SQLException;
 import java.time.Clock;
+import java.time.Duration;
 import java.util.HashMap;
 import java.util.Map;
 import java.util.Optional;
@@ -20,7 +21,8 @@ import java.util.concurrent.TimeUnit;
 
 /**
  * Keeps one stream's receipt in the database, where it survives whatever happens to Kafka. The position is recorded at the start and
- * the stop. In between, a thread of its own checks Kafka and records the acknowledged offsets. Thread-safe.
+ * the stop, and with {@link #recordAhead}. In between, a thread of its own checks Kafka and records the acknowledged offsets.
+ * Thread-safe.
  */
 final class ReceiptWriter {
 
@@ -28,6 +30,9 @@ final class ReceiptWriter {
     private static final long FIRST_CHECK_SECONDS = 1;
     private static final long INTERVAL_SECONDS = 5;
     private static final long IDLE_SECONDS = 2;
+
+    /** How long a predecessor that has not stopped may be merely frozen. The limit lets an idle pipeline end its writes. */
+    private static final Duration LONGEST_FREEZE = Duration.ofHours(1);
 
     /** What a receipt records. It omits the heartbeat topic's offsets, so that an idle pipeline writes nothing. */
     private record Content(
@@ -40,6 +45,9 @@ final class ReceiptWriter {
     private final Optional<LossDetector> detector;
     private final Optional<IdleAcks> idle;
     private final ScheduledExecutorService executor;
+    private final long createdNanos = System.nanoTime();
+    private final boolean recordsAhead;
+    private volatile long position;
     private Optional<Content> written = Optional.empty();
     private Optional<Content> atStop = Optional.empty();
     private boolean failing;
@@ -59,6 +67,13 @@ final class ReceiptWriter {
         idle = entry.filter(store -> !(isWritable() && check.registry().takesReceipts()))
                 .flatMap(
                         store -> detector.map(kafka -> new IdleAcks(kafka, this::hasEvents, store, Clock.systemUTC())));
+        recordsAhead = !author.exactlyOnce()
+                && detector.isPresent()
+                && isWritable()
+                && check.registry().takesReceipts()
+                // Without this, a later position could be written to another server.
+                && !check.server().startedAt().isEmpty()
+                && predecessorMayWake();
         // Reading the entry can block, which must not delay the checks.
         executor = Executors.newScheduledThreadPool(
                 idle.isPresent() ? 2 : 1, new DaemonThreads("outbox-receipt-" + settings.slot()));
@@ -70,17 +85,41 @@ final class ReceiptWriter {
      * check examined.
      */
     @SuppressWarnings("FutureReturnValueIgnored") // stop() cancels it
-    synchronized void start(Session session, long position) throws SQLException {
+    synchronized void start(Session session, long start) throws SQLException {
+        position = start;
         if (isWritable()) {
             write(session, content(position, Map.of()));
         }
         if (detector.isPresent() && !executor.isShutdown()) {
-            executor.scheduleWithFixedDelay(
-                    () -> refresh(position), FIRST_CHECK_SECONDS, INTERVAL_SECONDS, TimeUnit.SECONDS);
+            executor.scheduleWithFixedDelay(this::refresh, FIRST_CHECK_SECONDS, INTERVAL_SECONDS, TimeUnit.SECONDS);
             if (idle.isPresent()) {
                 executor.scheduleWithFixedDelay(this::refreshIdle, IDLE_SECONDS, IDLE_SECONDS, TimeUnit.SECONDS);
             }
         }
+    }
+
+    /**
+     * Records a position that is about to be confirmed, while a predecessor may wake. With at-least-once, nothing fences its older
+     * offset. If this task then crashes, only the receipt shows that the slot has skipped nothing.
+     */
+    void recordAhead(long confirmed) {
+        if (recordsAhead
+                && confirmed > position
+                && System.nanoTime() - createdNanos < LONGEST_FREEZE.toNanos()
+                && !executor.isShutdown()) {
+            detector.orElseThrow().checkBriefly();
+            position = confirmed;
+            writeUnlessStopped(content(confirmed, Map.of()));
+        }
+    }
+
+    /** Only a task that has stopped leaves its offset in the receipt. */
+    private boolean predecessorMayWake() {
+        return check.server()
+                .registration()
+                .flatMap(SlotRow::receipt)
+                .filter(receipt -> ReceiptJson.of(receipt).offset().isEmpty())
+                .isPresent();
     }
 
     /**
@@ -133,7 +172,7 @@ final class ReceiptWriter {
         }
     }
 
-    private void refresh(long position) {
+    private void refresh() {
         try {
             detector.orElseThrow().check();
             Content content = content(position, Map.of());
@@ -151,7 +190,7 @@ final class ReceiptWriter {
     private void writeUnlessStopped(Content content) {
         try (Session session = Session.background(settings, Session.NAME)) {
             synchronized (this) {
-                if (!executor.isShutdown()) {
+                if (!executor.isShutdown() && content.position >= position) {
                     writeOnSameServer(session, content);
                 }
             }
