@@ -146,6 +146,9 @@ classes:
       connector.class: io.debezium.connector.postgresql.PostgresConnector
       heartbeat.action.query: SELECT pg_logical_emit_message(false, 'heartbeat', '')
       database.initial.statements: SELECT pg_logical_emit_message(true, 'heartbeat', '')
+      event.converting.failure.handling.mode: fail
+      publication.autocreate.mode: disabled
+      message.prefix.include.list: "(?!)"
       .on.invalid.event: dead-letter
     tolerated: [connector.class, TRANSACTION_VERSION]
   - name: strict

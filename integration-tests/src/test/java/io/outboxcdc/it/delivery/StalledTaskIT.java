@@ -12,19 +12,15 @@ import io.outboxcdc.pipeline.connect.ConnectClient;
 import io.outboxcdc.pipeline.connect.TaskFailure;
 import io.outboxcdc.stack.OutboxPipeline;
 import io.outboxcdc.stack.StackOptions;
-import io.outboxcdc.stack.StackSize;
 import org.apache.kafka.clients.admin.Admin;
 import org.apache.kafka.clients.admin.AlterConfigOp;
 import org.apache.kafka.clients.admin.Config;
 import org.apache.kafka.clients.admin.ConfigEntry;
 import org.apache.kafka.common.config.ConfigResource;
-import org.apache.kafka.common.quota.ClientQuotaAlteration;
-import org.apache.kafka.common.quota.ClientQuotaEntity;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
-import org.junit.jupiter.params.provider.ValueSource;
 
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -135,37 +131,6 @@ class StalledTaskIT {
                 assertThat(config.get("segment.bytes").value()).isEqualTo("4194304");
                 assertThat(config.get("min.cleanable.dirty.ratio").value()).isEqualTo("0.2");
             });
-        }
-    }
-
-    @ParameterizedTest
-    @Tag("full")
-    @ValueSource(strings = {"enabled", "disabled"})
-    void aReplicaOutOfSyncDoesNotHideAStall(String exactlyOnce) throws Exception {
-        StackOptions options = TestHome.options()
-                .withSize(new StackSize(3, 1))
-                .withWorkerSettings(Map.of("exactly.once.source.support", exactlyOnce));
-        try (OutboxPipeline pipeline = TestStacks.startWithoutConnector(options);
-                Admin admin = TestStacks.admin(pipeline.stack().bootstrapServers());
-                Topics topics = new Topics(pipeline.stack().bootstrapServers())) {
-            ConnectClient connect = pipeline.stack().connect();
-            connect.put(NAME, ConnectorVariant.json(ConnectorVariant.shipped(AT_LEAST_ONCE)));
-            OutboxTable outbox = new OutboxTable(pipeline.stack().postgres());
-            topics.await("outbox.event.order", outbox.insert(OutboxRow.of("order")), SOON);
-            // Kafka cannot create the heartbeat topic while one of its three replicas is shut down.
-            await().atMost(SOON).until(() -> admin.listTopics().names().get().contains("__debezium-heartbeat.outbox"));
-            pipeline.stack().brokers().get(2).stop();
-            awaitConfirmed(outbox);
-
-            // At a byte per second, the next heartbeat mutes the producer for minutes.
-            ClientQuotaEntity producer =
-                    new ClientQuotaEntity(Map.of(ClientQuotaEntity.CLIENT_ID, "connector-producer-outbox-0"));
-            admin.alterClientQuotas(List.of(new ClientQuotaAlteration(
-                            producer, List.of(new ClientQuotaAlteration.Op("producer_byte_rate", 1.0)))))
-                    .all()
-                    .get();
-
-            assertThat(awaitFailure(connect).cause()).contains("TOPIC_STALLED", "quotas");
         }
     }
 

@@ -6,6 +6,7 @@ import io.outboxcdc.it.fixture.Outboxctl;
 import io.outboxcdc.it.fixture.SharedPipeline;
 import io.outboxcdc.it.fixture.StackReset;
 import io.outboxcdc.it.sql.fixture.BaseBackup;
+import io.outboxcdc.sql.SqlScripts;
 import io.outboxcdc.stack.LocalStack;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.AutoClose;
@@ -81,7 +82,8 @@ class SharedWorkerIT {
         }
         original.assertDelivers();
         copy.server().run("DELETE FROM outbox_slot");
-        copy.install().deploy(Map.of());
+        copy.install(SqlScripts.bundled().with("outbox.existing_rows", "delivered"))
+                .deploy(Map.of());
 
         assertEachRestartsOnlyItsOwn(original, copy);
 

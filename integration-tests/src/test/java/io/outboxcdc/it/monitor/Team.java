@@ -71,8 +71,12 @@ final class Team implements AutoCloseable {
     }
 
     Team install() throws SQLException {
+        return install(SqlScripts.bundled());
+    }
+
+    Team install(SqlScripts scripts) throws SQLException {
         try (Connection connection = server.connect()) {
-            SqlScripts.bundled().applyTo(connection);
+            scripts.applyTo(connection);
         }
         return this;
     }

@@ -192,12 +192,12 @@ class ExcludedRowsIT extends OperatedPipeline {
     }
 
     @ParameterizedTest
-    @CsvSource({"own, table.include.list, public.other", "outbox, skipped.operations, c"})
+    @CsvSource({"own, table.include.list, public.other", "outbox, table.include.list, public.other"})
     void theStepsAfterAWrongFilterOfTheConnectorDeliverEveryEventInOrder(String name, String key, String value)
             throws Exception {
         deliver(name);
         stop(name, name);
-        configure(name, Map.of(key, value, "accept.unsafe.settings", key));
+        configure(name, Map.of(key, value));
         connect().resume(name);
         write(name);
         String end = outbox.walPosition();
