@@ -192,12 +192,13 @@ class ExcludedRowsIT extends OperatedPipeline {
     }
 
     @ParameterizedTest
-    @CsvSource({"own, table.include.list, public.other", "outbox, table.include.list, public.other"})
-    void theStepsAfterAWrongFilterOfTheConnectorDeliverEveryEventInOrder(String name, String key, String value)
-            throws Exception {
+    @CsvSource({"own, table.include.list, public.other, false", "outbox, skipped.operations, c, true"})
+    void theStepsAfterAWrongFilterOfTheConnectorDeliverEveryEventInOrder(
+            String name, String key, String value, boolean needsDebeziumsClass) throws Exception {
         deliver(name);
         stop(name, name);
-        configure(name, Map.of(key, value));
+        // OutboxConnector refuses to skip inserts.
+        configure(name, needsDebeziumsClass ? ConnectorVariant.debeziumsClass(Map.of(key, value)) : Map.of(key, value));
         connect().resume(name);
         write(name);
         String end = outbox.walPosition();
