@@ -83,7 +83,9 @@ class OffsetAdviceIT extends OperatedPipeline {
             }
         } else {
             run(0, first(DELETE_OFFSET, advice).group(1) + " --yes");
-            deploy().expect(0);
+            // On this table, only the offset showed that the first row was delivered.
+            assertThat(deploy().expect(1).errors()).contains("[ROWS_BEFORE_SLOT]");
+            deploy("--accept", "ROWS_BEFORE_SLOT").expect(0);
         }
 
         assertDelivered();
