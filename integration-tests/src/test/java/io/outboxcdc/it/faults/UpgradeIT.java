@@ -7,6 +7,7 @@ import io.outboxcdc.it.sql.fixture.PostgresVersion;
 import io.outboxcdc.it.sql.fixture.ScriptFolder;
 import io.outboxcdc.it.sql.fixture.TestServer;
 import io.outboxcdc.monitor.SlotMonitor;
+import io.outboxcdc.sql.SqlScripts;
 import io.outboxcdc.stack.OutboxPipeline;
 import org.assertj.core.api.ThrowingConsumer;
 import org.jspecify.annotations.Nullable;
@@ -140,7 +141,7 @@ class UpgradeIT {
                 TestServer upgraded = upgraded();
 
                 upgraded.run(statements(FORGET_SLOT));
-                apply(upgraded, "40_slot.sql", "50_grants.sql");
+                apply(upgraded, scripts("40_slot.sql", "50_grants.sql").with("outbox.existing_rows", "delivered"));
                 address.leadTo(upgraded.port());
                 stack.stack().connect().resume(OutboxPipeline.CONNECTOR);
             });
@@ -155,7 +156,9 @@ class UpgradeIT {
 
     /** As {@code pg_dump} and {@code psql} do it, which the binaries of the tests do not have. */
     private void dumpAndRestore(TestServer from, TestServer to) throws SQLException, IOException {
-        apply(to, "10_roles.sql", "15_event_rules.sql", "20_outbox.sql", "25_upkeep.sql", "30_publication.sql");
+        apply(
+                to,
+                scripts("10_roles.sql", "15_event_rules.sql", "20_outbox.sql", "25_upkeep.sql", "30_publication.sql"));
         Load.createAggregates(to.address());
         for (String table : List.of("outbox", "outbox_slot", "aggregate")) {
             ByteArrayOutputStream rows = new ByteArrayOutputStream();
@@ -169,11 +172,13 @@ class UpgradeIT {
         }
     }
 
-    private void apply(TestServer server, String... scripts) throws SQLException, IOException {
+    private SqlScripts scripts(String... names) throws IOException {
+        return ScriptFolder.only(Files.createTempDirectory(folder, "scripts"), names);
+    }
+
+    private static void apply(TestServer server, SqlScripts scripts) throws SQLException {
         try (Connection connection = server.connect()) {
-            ScriptFolder.only(Files.createTempDirectory(folder, "scripts"), scripts)
-                    .with("outbox.existing_rows", "delivered")
-                    .applyTo(connection);
+            scripts.applyTo(connection);
         }
     }
 
