@@ -50,7 +50,7 @@ import java.util.Properties;
             "0:replayed, or nothing to do",
             "1:failed",
             "2:invalid arguments",
-            "3:some events were rejected, or changed during the replay"
+            "3:some events were rejected, belong to a held aggregate, or changed during the replay"
         })
 public final class ReplayCommand extends PipelineCommand {
 
@@ -84,7 +84,7 @@ public final class ReplayCommand extends PipelineCommand {
             names = "--wait",
             paramLabel = "DURATION",
             defaultValue = "30s",
-            description = "How long to wait for delivery (default: ${DEFAULT-VALUE}).")
+            description = "How long to wait for a hold that is ending, and for delivery (default: ${DEFAULT-VALUE}).")
     private Duration wait = Duration.ZERO;
 
     @Override
@@ -111,7 +111,7 @@ public final class ReplayCommand extends PipelineCommand {
 
     private int run(Replay replay, Arrivals arrivals) throws SQLException, InterruptedException {
         List<String> slots = pipeline.slots(replay.outbox());
-        ReplayPlan plan = replay.plan(selection.selection(), rate, slots, arrivals);
+        ReplayPlan plan = replay.plan(selection.selection(), rate, slots, arrivals, wait, output::say);
         long planned = plan.events();
         output.put("name", replay.marker().name());
         output.put("planned", planned);
@@ -163,7 +163,7 @@ public final class ReplayCommand extends PipelineCommand {
     }
 
     private int finish(String status, ReplayPlan plan) {
-        return Skipped.counts(plan.skipped()).containsKey(Skipped.Reason.HEADERS_INVALID)
+        return plan.skipped().stream().anyMatch(Skipped::needsRerun)
                 ? output.finish("incomplete", 3)
                 : output.finish(status, 0);
     }

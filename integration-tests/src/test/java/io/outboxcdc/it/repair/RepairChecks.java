@@ -34,7 +34,12 @@ record RepairChecks(RepairPipeline pipeline, RepairModel model) {
     }
 
     void assertReported(CommandResult result, List<Event> reinserted) {
-        result.expect(reinserted.stream().map(this::outcome).anyMatch("/dead_lettered"::equals) ? 3 : 0);
+        assertReported(result, reinserted, false);
+    }
+
+    void assertReported(CommandResult result, List<Event> reinserted, boolean skipsHeldEvents) {
+        boolean rejected = reinserted.stream().map(this::outcome).anyMatch("/dead_lettered"::equals);
+        result.expect(rejected || skipsHeldEvents ? 3 : 0);
         for (String count : List.of("/pending", "/held", "/delivered", "/dead_lettered")) {
             assertThat(result.number(count))
                     .as("%s in %s", count, result.text())

@@ -185,6 +185,8 @@ final class RepairSequence {
                 .filter(event -> !model.isOfHeldAggregate(event))
                 .limit(interrupt ? 1 : Long.MAX_VALUE)
                 .toList();
+        boolean skipsHeldEvents = rows.stream()
+                .anyMatch(event -> !event.unresolved && !event.discarded && model.isOfHeldAggregate(event));
         CommandResult result = pipeline.run(
                 "replay " + selection + " --name=" + name + (interrupt ? " --rate=1" : "") + unprovenOrder(),
                 pipeline.name,
@@ -200,7 +202,7 @@ final class RepairSequence {
         if (interrupt && !due.isEmpty()) {
             result.expect(-1);
         } else {
-            checks.assertReported(result, due);
+            checks.assertReported(result, due, skipsHeldEvents);
 
             assertThat(Stream.of("ALREADY_REPLAYED", "DEAD_LETTER", "DISCARDED", "HELD")
                             .mapToInt(reason -> result.number("/skipped/" + reason))

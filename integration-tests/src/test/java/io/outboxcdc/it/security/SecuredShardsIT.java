@@ -179,8 +179,6 @@ class SecuredShardsIT {
         assertThat(run("deadletters show " + redriven)).contains("TOPIC_ILLEGAL");
         run("deadletters discard --yes " + discarded);
         run("deadletters redrive --yes --set aggregate_type=fixed " + redriven);
-        // A replay skips the aggregate until the task has ended its hold.
-        await().atMost(SOON).until(() -> outbox.number("SELECT count(*) FROM outbox_waiting") == 0);
         run("replay --aggregate-type=fixed --yes");
         run("verify --grace=1m");
         secured.stack().connect().stop(SECOND.connector("outbox"));

@@ -103,8 +103,6 @@ class ShardCommandsIT extends OperatedPipeline {
         }
 
         run(0, "deadletters redrive --all --yes --set aggregate_type=fixed");
-        // A replay skips a held aggregate, and the hold ends just after Kafka has the redriven event.
-        await().atMost(SOON).until(() -> outbox.text("SELECT count(*) FROM outbox_waiting"), "0"::equals);
         run(0, "replay --aggregate-type=fixed --yes");
 
         run(0, "verify");

@@ -19,6 +19,9 @@ record LaterEvents(Connection connection) {
     /** A query for the aggregate types of the selected events. */
     static final String TYPES = "SELECT DISTINCT chosen_type FROM chosen";
 
+    /** A query for their aggregate ids. */
+    static final String KEYS = "SELECT chosen_key FROM chosen";
+
     private static final String SELECT =
             "SELECT DISTINCT coalesce(%s, '') AS chosen_id, %s AS chosen_type, %s AS chosen_key, true AS followed FROM %s AS event WHERE %s";
 

@@ -15,6 +15,7 @@ import io.outboxcdc.sql.internal.task.SqlTransactions;
 
 import java.sql.Connection;
 import java.sql.SQLException;
+import java.time.Duration;
 import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.TimeUnit;
@@ -43,18 +44,22 @@ public record Replay(Connection connection, OutboxTables outbox, List<MappedTabl
     /** Each round concerns only the aggregates that got an event during the last one, so few need more. */
     private static final int MAX_ROUNDS = 10;
 
-    /** Marks the rows of held aggregates. A hold stores 255 characters of the type, and an empty type matches every type. */
-    private static final String MARK_HELD = """
-            UPDATE %s AS queued SET refusal = 'HELD' FROM (SELECT DISTINCT aggregate_type, aggregate_id FROM %s AS waiting) AS held
-            WHERE held.aggregate_id = queued.aggregate_id AND held.aggregate_type IN ('', left(queued.aggregate_type, 255))""";
-
     private static final String MARK_UNRESOLVED =
             "UPDATE %s SET refusal = 'DEAD_LETTER' WHERE (target, id) IN (TABLE unresolved)";
     private static final String BATCH =
             "SELECT queued.* FROM planned, CAST(entry AS %s) AS queued WHERE number > %s AND number <= %s";
 
-    /** Locks out other replays, and stores the selected rows that are not skipped. Fails if the plan has a blocker. */
-    public ReplayPlan plan(ReplaySelection selection, int rate, List<String> slots, Arrivals arrivals)
+    /**
+     * Locks out other replays, and stores the selected rows that are not skipped. Fails if the plan has a blocker. It first allows
+     * {@code wait} for holds that are ending.
+     */
+    public ReplayPlan plan(
+            ReplaySelection selection,
+            int rate,
+            List<String> slots,
+            Arrivals arrivals,
+            Duration wait,
+            Consumer<String> progress)
             throws SQLException, InterruptedException {
         ReplayPlan plan = ReplayPlan.of(selection, rate, tables, new ShardReader(connection).lostSlots(slots));
         if (!plan.blockers().isEmpty()) {
@@ -67,6 +72,7 @@ public record Replay(Connection connection, OutboxTables outbox, List<MappedTabl
         later.choose(tables, selection);
         Optional<List<String>> compacted = arrivals.watch(LaterEvents.TYPES);
         boolean follows = later.exempt(arrivals.uncompactedTypes());
+        holds(slots).awaitReleases(LaterEvents.KEYS, wait, progress);
         Sql.execute(connection, CREATE_PLANNED);
         SqlTransactions.begin(connection);
         ReplayQueue queue = select(follows ? LaterEvents::condition : selection::condition, slots);
@@ -122,13 +128,14 @@ public record Replay(Connection connection, OutboxTables outbox, List<MappedTabl
         ReplayQueue queue = new ReplayQueue(connection, tables);
         queue.select(order -> condition.apply(order.table()) + " AND " + published(order.table()), marker::refusal);
         queue.analyze();
-        HoldTables holds = HoldTables.of(connection, MappedTable.ids(tables), false);
-        if (!holds.isEmpty()) {
-            Sql.execute(connection, MARK_HELD.formatted(queue.table(), holds.waiting(slots)));
-        }
+        holds(slots).mark(queue);
         Sql.execute(connection, MARK_UNRESOLVED.formatted(queue.table()));
         queue.markDiscarded();
         return queue;
+    }
+
+    private ReplayHolds holds(List<String> slots) throws SQLException {
+        return new ReplayHolds(connection, HoldTables.of(connection, MappedTable.ids(tables), false), slots);
     }
 
     /** A row that waits for the relay must stay, or its aggregate's later events could overtake its first copy. */

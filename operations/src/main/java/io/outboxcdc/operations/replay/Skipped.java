@@ -16,7 +16,7 @@ public record Skipped(Reason reason, long events, List<String> examples) {
         ALREADY_REPLAYED("They were last replayed under this name. To include them, pass a new --name."),
         DEAD_LETTER("They are unresolved dead letters. Use outboxctl deadletters redrive."),
         DISCARDED("An operator discarded their dead letters."),
-        HELD("A dead letter holds their aggregate. Resolve it, and rerun the command."),
+        HELD("Their aggregate is held. Resolve its dead letter, let the pipeline run, and rerun the command."),
         HEADERS_INVALID("Their headers are not a JSON object. Correct the rows, and rerun the command.");
 
         private final String advice;
@@ -45,6 +45,11 @@ public record Skipped(Reason reason, long events, List<String> examples) {
 
     public static Map<Reason, Long> counts(List<Skipped> groups) {
         return groups.stream().collect(Collectors.toMap(Skipped::reason, Skipped::events, Long::sum, TreeMap::new));
+    }
+
+    /** Whether only another replay publishes these events. */
+    public boolean needsRerun() {
+        return reason == Reason.HELD || reason == Reason.HEADERS_INVALID;
     }
 
     public String message() {

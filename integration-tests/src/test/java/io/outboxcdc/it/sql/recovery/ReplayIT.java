@@ -16,6 +16,7 @@ import java.time.Instant;
 import java.util.List;
 import java.util.Map;
 
+import static io.outboxcdc.it.fixture.TestStacks.SOON;
 import static org.assertj.core.api.Assertions.assertThat;
 
 /** What {@code replay} puts into the slot. */
@@ -163,8 +164,35 @@ class ReplayIT extends EachPostgresVersion {
                 "INSERT INTO outbox_held (slot_name, hold_key, aggregate_type, aggregate_id, place, event_id, source_lsn, added_step, reason)"
                         + " VALUES ('outbox', gen_random_uuid(), '', '7', 1, '" + id(2) + "', '', 1, 'TOPIC_ILLEGAL')");
 
-        assertThat(replay(0, "--yes --since=1h --output=json"))
+        assertThat(replay(3, "--yes --since=1h --output=json"))
                 .contains("\"replayed\":1", "\"DEAD_LETTER\":1", "\"HELD\":1");
+    }
+
+    @Test
+    void anAggregateWhoseHoldIsEndingIsReplayedOnceItHasEnded() throws Exception {
+        database.apply();
+        writeInOneTransaction(1, 2);
+        release(2);
+
+        Outboxctl replay = Outboxctl.startWith(environment(), "replay", "--yes", "--aggregate-id=7");
+        replay.awaitLine("Waiting .*", SOON);
+        assertThat(database.insertsInSlot()).isEqualTo(2);
+        database.run("DELETE FROM outbox_held");
+
+        replay.expect(0, SOON);
+        assertThat(Recovery.sent(database)).containsExactly("key-1", "key-2", "key-1", "key-2");
+    }
+
+    @Test
+    void aHoldThatDoesNotEndInTimeConcernsOnlyItsOwnAggregate() throws SQLException {
+        database.apply();
+        writeInOneTransaction(1, 2);
+        database.run(Events.insertWith("aggregate_id", "'other'"));
+        release(2);
+
+        assertThat(replay(0, "--yes --aggregate-id=other --wait=1h")).doesNotContain("Waiting", "HELD");
+        assertThat(replay(3, "--yes --aggregate-id=7 --wait=1s --output=json"))
+                .contains("\"replayed\":0", "\"HELD\":2");
     }
 
     @Test
@@ -222,9 +250,21 @@ class ReplayIT extends EachPostgresVersion {
         return database.one("SELECT id FROM outbox WHERE payload::text = '\"key-" + number + "\"'");
     }
 
+    /** Stores a held event as the task leaves it between sending it and committing its offset. */
+    private void release(int event) throws SQLException {
+        database.run(
+                "INSERT INTO outbox_held (slot_name, hold_key, aggregate_type, aggregate_id, place, event_id, source_lsn, added_step, removed_step)"
+                        + " SELECT 'outbox', gen_random_uuid(), aggregate_type, aggregate_id, 1, id, '', 1, 2 FROM outbox WHERE id = '"
+                        + id(event) + "'");
+    }
+
     private String replay(int exitCode, String options) {
-        return Outboxctl.run(Map.of("JDBC_URL", database.url("postgres")), ("replay " + options).split(" "))
+        return Outboxctl.run(environment(), ("replay " + options).split(" "))
                 .expect(exitCode)
                 .text();
+    }
+
+    private Map<String, String> environment() {
+        return Map.of("JDBC_URL", database.url("postgres"));
     }
 }
