@@ -1,8 +1,10 @@
 package io.outboxcdc.health.read;
 
 import io.outboxcdc.health.state.KafkaFacts;
+import io.outboxcdc.pipeline.kafka.RecordText;
 import io.outboxcdc.pipeline.model.ExpectedSlot;
 import io.outboxcdc.pipeline.model.Shard;
+import io.outboxcdc.sql.internal.task.LetterOrigin;
 import org.apache.kafka.clients.consumer.ConsumerRecord;
 import org.apache.kafka.common.TopicPartition;
 
@@ -55,6 +57,16 @@ final class DeadLetters {
         all.headMap(now.minus(KafkaFacts.RECENTLY), true).clear();
         all.tailMap(now, false).clear();
         return Map.copyOf(all);
+    }
+
+    /** Omits the connectors that share the letter's topic, but are known to read another database. */
+    static List<String> possibleAuthors(
+            ConsumerRecord<?, ?> letter, List<String> connectors, Map<String, String> origins) {
+        return RecordText.header(letter.headers(), LetterOrigin.HEADER)
+                .map(origin -> connectors.stream()
+                        .filter(name -> origins.getOrDefault(name, origin).equals(origin))
+                        .toList())
+                .orElse(connectors);
     }
 
     /** The shipped topic, and the one that {@code outboxctl init} pairs with this slot. */

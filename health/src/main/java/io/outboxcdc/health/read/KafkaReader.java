@@ -8,6 +8,7 @@ import io.outboxcdc.pipeline.kafka.KafkaAcls;
 import io.outboxcdc.pipeline.kafka.KafkaClients;
 import io.outboxcdc.pipeline.model.Destination;
 import io.outboxcdc.pipeline.model.Shard;
+import io.outboxcdc.sql.internal.task.LetterOrigin;
 import org.apache.kafka.clients.consumer.CloseOptions;
 import org.apache.kafka.clients.consumer.Consumer;
 import org.apache.kafka.clients.consumer.ConsumerConfig;
@@ -72,14 +73,14 @@ public final class KafkaReader implements AutoCloseable {
         this.timeout = TIMEOUT;
     }
 
-    /** Cumulative facts by connector name. */
-    public Reading<Map<String, KafkaFacts>> read(List<ConnectorFacts> connectors) {
+    /** Cumulative facts by connector name. {@code origins} has each connector's {@link LetterOrigin}, where it is known. */
+    public Reading<Map<String, KafkaFacts>> read(List<ConnectorFacts> connectors, Map<String, String> origins) {
         try {
             if (consumer == null) {
                 consumer = KafkaClients.consumer(settings);
             }
             assign(consumer, connectors);
-            poll(consumer);
+            poll(consumer, origins);
         } catch (KafkaException e) {
             String failure = (e instanceof RetriableException
                             ? "Kafka does not answer within " + Words.duration(timeout) + ": "
@@ -197,7 +198,7 @@ public final class KafkaReader implements AutoCloseable {
         }
     }
 
-    private void poll(Consumer<byte[], byte[]> open) {
+    private void poll(Consumer<byte[], byte[]> open, Map<String, String> origins) {
         if (connectorsOf.isEmpty()) {
             return;
         }
@@ -206,16 +207,16 @@ public final class KafkaReader implements AutoCloseable {
             if (records.isEmpty()) {
                 return;
             }
-            records.forEach(this::take);
+            records.forEach(record -> take(record, origins));
         }
     }
 
-    private void take(ConsumerRecord<byte[], byte[]> record) {
+    private void take(ConsumerRecord<byte[], byte[]> record, Map<String, String> origins) {
         TopicPartition from = new TopicPartition(record.topic(), record.partition());
         List<String> connectors = connectorsOf.getOrDefault(from, List.of());
         if (!heartbeatPartitions.contains(from)) {
             next.put(from, record.offset() + 1);
-            deadLetters.add(record, connectors, Instant.now());
+            deadLetters.add(record, DeadLetters.possibleAuthors(record, connectors, origins), Instant.now());
             return;
         }
         heartbeats.add(record, connectors);

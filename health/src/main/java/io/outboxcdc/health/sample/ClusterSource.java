@@ -52,8 +52,8 @@ final class ClusterSource implements AutoCloseable {
         this.groups = new GroupReader(target.kafka(), target.groups());
     }
 
-    /** Catches unexpected errors, so that the databases are still sampled. {@code slots} is by connector name. */
-    ClusterStatus read(Map<String, SlotPosition> slots) {
+    /** Catches unexpected errors, so that the databases are still sampled. The maps are by connector name. */
+    ClusterStatus read(Map<String, SlotPosition> slots, Map<String, String> origins) {
         try {
             // Read concurrently, because during a Kafka outage each reader waits for its timeout.
             CompletableFuture<List<GroupLag>> lags = CompletableFuture.supplyAsync(groups::read, threads);
@@ -61,7 +61,7 @@ final class ClusterSource implements AutoCloseable {
                     ? connect.read(slots).map(all -> target.admission().filter(all, target.connectors()))
                     : Reading.unknown(knownFailure.get());
             knownFailure = Optional.empty();
-            return status(connectors, readKafka(connectors), lags.join());
+            return status(connectors, readKafka(connectors, origins), lags.join());
         } catch (RuntimeException e) {
             LOG.warn("Failed to read {}.", target, e);
             String why = "unexpected response: " + e;
@@ -84,16 +84,19 @@ final class ClusterSource implements AutoCloseable {
                 lags);
     }
 
-    private Reading<Map<String, KafkaFacts>> readKafka(Reading<Map<String, ConnectorFacts>> connectors) {
+    private Reading<Map<String, KafkaFacts>> readKafka(
+            Reading<Map<String, ConnectorFacts>> connectors, Map<String, String> origins) {
         if (target.kafka().isEmpty()) {
             return Reading.unknown("not monitored");
         }
         connectors.value().ifPresent(watched::putAll);
         watched.keySet().retainAll(target.connectors());
         settings.refresh(watched.values().stream().map(ConnectorFacts::pipeline).toList());
-        return kafka.read(watched.values().stream()
-                .filter(found -> readsHeartbeats(found.name()))
-                .toList());
+        return kafka.read(
+                watched.values().stream()
+                        .filter(found -> readsHeartbeats(found.name()))
+                        .toList(),
+                origins);
     }
 
     /** False if ACLs hide them. That is a finding, and must not look like a connector that sends none. */

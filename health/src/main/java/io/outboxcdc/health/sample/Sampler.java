@@ -21,7 +21,9 @@ import io.outboxcdc.pipeline.connect.reader.SlotPosition.Outlook;
 import io.outboxcdc.pipeline.model.ExpectedSlot;
 import io.outboxcdc.pipeline.model.ExpectedSlot.ConnectorRef;
 import io.outboxcdc.pipeline.postgres.slot.ComparisonResult;
+import io.outboxcdc.sql.internal.task.LetterOrigin;
 import io.outboxcdc.sql.internal.task.Lsn;
+import io.outboxcdc.sql.internal.task.OffsetKey;
 
 import java.time.Clock;
 import java.time.Duration;
@@ -118,7 +120,7 @@ public final class Sampler {
         Instant begin = clock.instant();
         // Slots, offsets, end of the WAL: in this order, concurrent progress cannot look like a mismatch.
         Map<String, Reading<ServerFacts>> servers = sources.readDatabases();
-        Map<String, ClusterStatus> clusters = sources.readClusters(slotPositions(servers));
+        Map<String, ClusterStatus> clusters = sources.readClusters(slotPositions(servers), letterOrigins(servers));
         Map<String, Optional<Lsn>> walEnds = sources.readHeads();
 
         // The comparison also updates identity.ownConnector, which all later steps rely on.
@@ -176,6 +178,28 @@ public final class Sampler {
             }
         });
         return positions;
+    }
+
+    /** How dead letters name the database of each configured slot, by cluster and connector name. */
+    private Map<String, Map<String, String>> letterOrigins(Map<String, Reading<ServerFacts>> servers) {
+        Map<String, Map<String, String>> origins = new HashMap<>();
+        servers.forEach((database, reading) -> {
+            for (ExpectedSlot slot : sources.target(database).slots()) {
+                Optional<String> origin = reading.value().flatMap(server -> letterOrigin(server, slot));
+                if (origin.isPresent() && slot.connector().isPresent()) {
+                    ConnectorRef connector = slot.connector().get();
+                    origins.computeIfAbsent(connector.cluster(), _ -> new HashMap<>())
+                            .put(connector.name(), origin.get());
+                }
+            }
+        });
+        return origins;
+    }
+
+    private static Optional<String> letterOrigin(ServerFacts server, ExpectedSlot slot) {
+        return Optional.ofNullable(server.slots().get(slot.slot()))
+                .flatMap(found -> LetterOrigin.of(
+                        found.slot().database(), Map.of(OffsetKey.SYSTEM_ID.key, server.systemIdentifier())));
     }
 
     private static Outlook outlook(Observation sample) {

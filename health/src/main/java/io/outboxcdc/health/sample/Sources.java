@@ -50,11 +50,14 @@ public final class Sources implements AutoCloseable {
         return concurrently(databases, PostgresReader::head);
     }
 
-    /** {@code slots} has the slots' positions by cluster and connector name. */
-    Map<String, ClusterStatus> readClusters(Map<String, Map<String, SlotPosition>> slots) {
+    /** {@code slots} has the slots' positions, and {@code origins} their databases, by cluster and connector name. */
+    Map<String, ClusterStatus> readClusters(
+            Map<String, Map<String, SlotPosition>> slots, Map<String, Map<String, String>> origins) {
         return concurrently(
                 clusters,
-                cluster -> cluster.read(slots.getOrDefault(cluster.target().name(), Map.of())));
+                cluster -> cluster.read(
+                        slots.getOrDefault(cluster.target().name(), Map.of()),
+                        origins.getOrDefault(cluster.target().name(), Map.of())));
     }
 
     ExecutorService threads() {

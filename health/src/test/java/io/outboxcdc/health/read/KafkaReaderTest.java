@@ -1,13 +1,20 @@
 package io.outboxcdc.health.read;
 
+import io.outboxcdc.health.state.KafkaFacts;
 import io.outboxcdc.pipeline.connect.reader.ConnectorFacts;
 import io.outboxcdc.pipeline.model.Pipeline;
+import io.outboxcdc.sql.internal.task.LetterOrigin;
+import org.apache.kafka.clients.consumer.ConsumerRecord;
 import org.apache.kafka.clients.consumer.MockConsumer;
 import org.apache.kafka.clients.consumer.OffsetAndTimestamp;
 import org.apache.kafka.common.PartitionInfo;
 import org.apache.kafka.common.TopicPartition;
+import org.jspecify.annotations.Nullable;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
 
+import java.nio.charset.StandardCharsets;
 import java.time.Duration;
 import java.util.HashMap;
 import java.util.List;
@@ -20,6 +27,10 @@ class KafkaReaderTest {
 
     private static final TopicPartition HEARTBEATS = new TopicPartition("__debezium-heartbeat.shop", 0);
     private static final TopicPartition DEAD = new TopicPartition("outbox.dead-letter", 0);
+    private static final Map<String, String> ROUTER = Map.of(
+            "topic.prefix", "shop",
+            "transforms", "outbox",
+            "transforms.outbox.type", "io.outboxcdc.router.OutboxRouter");
 
     private final Map<String, List<PartitionInfo>> topics = new HashMap<>();
     private final MockConsumer<byte[], byte[]> consumer = new MockConsumer<>("latest") {
@@ -52,6 +63,35 @@ class KafkaReaderTest {
         }
     }
 
+    @ParameterizedTest
+    @CsvSource(textBlock = """
+            shop@7, shop@7,    1
+            shop@7, billing@7, 0
+            shop@7, shop@8,    0
+            shop@7,          , 1
+                  , billing@7, 1
+            """)
+    void aLetterOfASharedTopicCountsUnlessItIsOfAnotherDatabase(
+            @Nullable String own, @Nullable String origin, long counted) {
+        List<ConnectorFacts> connectors = List.of(ConnectorFacts.assumed("outbox", ROUTER));
+        Map<String, String> origins = own == null ? Map.of() : Map.of("outbox", own);
+        ConsumerRecord<byte[], byte[]> letter = new ConsumerRecord<>(DEAD.topic(), 0, 5, null, null);
+        if (origin != null) {
+            letter.headers().add(LetterOrigin.HEADER, origin.getBytes(StandardCharsets.UTF_8));
+        }
+        add(DEAD);
+
+        try (KafkaReader reader = new KafkaReader(consumer)) {
+            reader.read(connectors, origins);
+            consumer.addRecord(letter);
+
+            KafkaFacts facts =
+                    reader.read(connectors, origins).value().orElseThrow().get("outbox");
+            assertThat(facts.deadLetters()).isEqualTo(counted);
+            assertThat(facts.recentDeadLetters()).hasSize((int) counted);
+        }
+    }
+
     /** The settings go to the state file, which must not contain a connector's password. */
     @Test
     void onlySettingsThatNameTopicsAreKept() {
@@ -76,14 +116,8 @@ class KafkaReaderTest {
     }
 
     private static void read(KafkaReader reader) {
-        ConnectorFacts connector = healthy()
-                .config(Map.of(
-                        "topic.prefix", "shop",
-                        "transforms", "outbox",
-                        "transforms.outbox.type", "io.outboxcdc.router.OutboxRouter"))
-                .build()
-                .connectorFacts()
-                .orElseThrow();
-        assertThat(reader.read(List.of(connector)).reason()).isEmpty();
+        ConnectorFacts connector =
+                healthy().config(ROUTER).build().connectorFacts().orElseThrow();
+        assertThat(reader.read(List.of(connector), Map.of()).reason()).isEmpty();
     }
 }

@@ -72,7 +72,7 @@ class SamplerTest {
                     .singleElement()
                     .satisfies(
                             read -> assertThat(read.reason().orElseThrow()).contains("unknown host database.invalid"));
-            assertThat(sources.readClusters(Map.of()).values())
+            assertThat(sources.readClusters(Map.of(), Map.of()).values())
                     .singleElement()
                     .satisfies(read -> assertThat(read.reading().reason())
                             .contains("Kafka Connect at http://connect.invalid:8083 does not answer: unknown host"));

@@ -295,7 +295,7 @@ class MonitorActionsIT {
         try (KafkaReader reader = new KafkaReader(
                 Map.of("bootstrap.servers", watched.pipeline().stack().bootstrapServers()))) {
             await().atMost(SOON)
-                    .untilAsserted(() -> assertThat(reader.read(connectors)
+                    .untilAsserted(() -> assertThat(reader.read(connectors, Map.of())
                                     .value()
                                     .orElseThrow()
                                     .values())

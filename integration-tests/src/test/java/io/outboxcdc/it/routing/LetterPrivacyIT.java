@@ -1,9 +1,11 @@
 package io.outboxcdc.it.routing;
 
 import io.outboxcdc.it.fixture.ConnectorVariant;
+import io.outboxcdc.it.fixture.DiscoveredPipelines;
 import io.outboxcdc.it.fixture.OnSharedPipeline;
 import io.outboxcdc.it.fixture.OutboxRow;
 import io.outboxcdc.it.fixture.Outboxctl;
+import io.outboxcdc.it.fixture.TestMonitors;
 import io.outboxcdc.it.fixture.TestStacks;
 import io.outboxcdc.it.fixture.Topics;
 import io.outboxcdc.pipeline.kafka.RecordText;
@@ -14,7 +16,9 @@ import org.apache.kafka.common.serialization.ByteArraySerializer;
 import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
 
+import java.nio.file.Path;
 import java.sql.SQLException;
 import java.time.Duration;
 import java.util.HashMap;
@@ -181,6 +185,25 @@ class LetterPrivacyIT extends OnSharedPipeline {
         assertThat(Topics.header(letter, ORIGIN))
                 .isEqualTo(
                         outbox.text("SELECT current_database() || '@' || system_identifier FROM pg_control_system()"));
+    }
+
+    @Test
+    void theMonitorCountsOnlyTheLettersOfItsOwnDatabase(@TempDir Path folder) throws Exception {
+        UUID first = outbox.insertUnchecked(OutboxRow.of("No Topic").key("before"));
+        copyFromAnotherServer(topics.await(LETTERS, first, SOON));
+        topics.await(LETTERS, outbox.insertUnchecked(OutboxRow.of("No Topic").key("after")), SOON);
+        long own = topics.records(LETTERS).stream()
+                .filter(letter -> !Topics.headers(letter).contains(ORIGIN + "=shop@1"))
+                .count();
+
+        try (DiscoveredPipelines monitor =
+                DiscoveredPipelines.start(folder, TestStacks.environment(pipeline.stack()))) {
+            await().atMost(SOON)
+                    .during(Duration.ofSeconds(3))
+                    .untilAsserted(
+                            () -> assertThat(TestMonitors.page(monitor.monitor().url(), "metrics"))
+                                    .containsPattern("(?m)^outbox_slot_dead_letters_total\\{.*} " + own + "(\\.0)?$"));
+        }
     }
 
     private static Map<String, String> masking() {
