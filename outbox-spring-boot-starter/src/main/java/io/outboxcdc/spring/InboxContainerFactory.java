@@ -79,7 +79,7 @@ final class InboxContainerFactory extends ConcurrentKafkaListenerContainerFactor
         RecordDecoder decoder = new RecordDecoder(applicationConsumers, effective, declaresPayloadType(endpoint));
         groups.named(group)
                 .dispatcher()
-                .add(new InboxEndpoint(container, handlers.create(endpoint, listener, group), decoder));
+                .add(new InboxEndpoint(container, handlers.create(endpoint, listener, group, decoder), decoder));
         properties.setMessageListener(new Receiving(listener));
         DefaultErrorHandler errorHandler = neverSkipping();
         container.setCommonErrorHandler(errorHandler);

@@ -75,6 +75,10 @@ final class JacksonPayloadMapper implements PayloadMapper, SmartInitializingSing
         return delegate.obtain().read(json, type);
     }
 
+    boolean lacksJackson() {
+        return present.isEmpty();
+    }
+
     private PayloadMapper find() {
         Assert.state(
                 !present.isEmpty(),

@@ -22,6 +22,10 @@ final class PayloadConverter extends MessagingMessageConverter {
         setHeaderMapper(new TextHeaderMapper());
     }
 
+    boolean lacksMapper() {
+        return mapper instanceof JacksonPayloadMapper jackson && jackson.lacksJackson();
+    }
+
     @Override
     protected Object extractAndConvertValue(ConsumerRecord<?, ?> record, @Nullable Type type) {
         Object value = record.value();

@@ -7,6 +7,7 @@ import org.apache.kafka.common.header.Header;
 import org.apache.kafka.common.header.Headers;
 import org.apache.kafka.common.header.internals.RecordHeaders;
 import org.apache.kafka.common.record.TimestampType;
+import org.apache.kafka.common.serialization.ByteArrayDeserializer;
 import org.apache.kafka.common.serialization.Deserializer;
 import org.apache.kafka.common.serialization.StringDeserializer;
 import org.jspecify.annotations.Nullable;
@@ -61,6 +62,11 @@ final class RecordDecoder implements AutoCloseable {
         }
         deserializer.configure(config, isKey);
         return deserializer;
+    }
+
+    /** Whether values remain text or bytes, which a converter has to read. */
+    boolean leavesValuesRaw() {
+        return values.getClass() == StringDeserializer.class || values.getClass() == ByteArrayDeserializer.class;
     }
 
     /** Synchronized because deserializers need not be thread-safe. */

@@ -19,6 +19,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Objects;
 import java.util.Optional;
+import java.util.Set;
 import java.util.function.Supplier;
 import java.util.regex.Pattern;
 
@@ -32,7 +33,7 @@ record RecordHandlers(
 
     /** {@code listener} is the adapter that Spring created for the endpoint. */
     @SuppressWarnings("unchecked") // Every record listener that an endpoint creates has these types.
-    RecordHandler create(KafkaListenerEndpoint endpoint, Object listener, String group) {
+    RecordHandler create(KafkaListenerEndpoint endpoint, Object listener, String group, RecordDecoder decoder) {
         Object adapter = listener;
         RecordFilterStrategy<Object, Object> strategy = filter.get().orElse(null);
         if (listener instanceof FilteringMessageListenerAdapter<?, ?> filtering) {
@@ -44,7 +45,13 @@ record RecordHandlers(
         RecordMessageConverter configured = adapter instanceof MessagingMessageListenerAdapter
                 ? (RecordMessageConverter) field(adapter, "messageConverter")
                 : converter;
-        RecordHandler handler = methods.stream().anyMatch(ListenerMethod::isTyped)
+        boolean isTyped = methods.stream().anyMatch(ListenerMethod::isTyped);
+        if (isTyped && decoder.leavesValuesRaw() && configured instanceof PayloadConverter own && own.lacksMapper()) {
+            ListenerRules.refuse(
+                    endpoint,
+                    Set.of("add spring-boot-starter-json or define a PayloadMapper bean, to read its payloads"));
+        }
+        RecordHandler handler = isTyped
                 ? typed(endpoint, methods, configured)
                 : calling((AcknowledgingConsumerAwareMessageListener<Object, Object>) adapter, methods, configured);
         RecordHandler filtered = strategy == null ? handler : filtering(strategy, handler);
