@@ -20,12 +20,13 @@ public final class ServerNotices {
             // The example must not invalidate a slot if it is run as printed.
             long example = Math.max(
                     EXAMPLE_MULTIPLE * server.settings().maxWalBytes(), 4 * Long.highestOneBit(server.heldBytes()));
-            notices.add("A full disk cannot be forecast: slots have no WAL limit, and the space for WAL is unknown."
-                    + " Start slot-monitor with --wal-volume SIZE, where SIZE is the disk's free space plus the size of pg_wal,"
-                    + " or set a limit. It applies to every slot, so agree on it with their owners. "
-                    + WalAllowance.WITHOUT_SUPERUSER
-                    + " This example loses no slot now; lower it if the disk is smaller:\n"
-                    + WalAllowance.statements(example));
+            notices.add(
+                    "A full disk cannot be forecast here: slots have no WAL limit, and the space for WAL is unknown."
+                            + " Only a slot-monitor with --wal-volume SIZE knows it, where SIZE is the disk's free space plus the size of pg_wal."
+                            + " If you run none, set a limit. It applies to every slot, so agree on it with their owners. "
+                            + WalAllowance.WITHOUT_SUPERUSER
+                            + " This example loses no slot now; lower it if the disk is smaller:\n"
+                            + WalAllowance.statements(example));
         }
         return notices;
     }

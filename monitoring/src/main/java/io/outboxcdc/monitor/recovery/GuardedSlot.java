@@ -94,8 +94,8 @@ final class GuardedSlot {
     Optional<String> notice() {
         Status now = status;
         return now.state() == State.UNABLE && !hasWalLimit
-                ? Optional.of(Words.sentence("The monitor could not drop slot " + slot.slot()
-                        + " to save the disk, because " + now.reason()))
+                ? Optional.of(Words.sentence("If the disk fills, the monitor cannot drop slot " + slot.slot()
+                        + " to save it, because " + now.reason()))
                 : outcome();
     }
 

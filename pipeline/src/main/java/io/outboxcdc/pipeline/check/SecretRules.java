@@ -40,7 +40,7 @@ public final class SecretRules {
                         !facts.isDeployedWith(deployed -> !deployed.differsFrom(pipeline, key)),
                         key,
                         problem,
-                        "Use a config provider, such as ${env:OUTBOX_DB_PASSWORD}."
+                        "Use a config provider, such as ${file:/opt/kafka/secrets/database.password:password}."
                                 + " If Connect has stored this secret, also change it, because its configuration topic keeps old values.");
             }
         });
