@@ -23,7 +23,7 @@ public final class ServerNotices {
             notices.add(
                     "A full disk cannot be forecast here: slots have no WAL limit, and the space for WAL is unknown."
                             + " Only a slot-monitor with --wal-volume SIZE knows it, where SIZE is the disk's free space plus the size of pg_wal."
-                            + " If you run none, set a limit. It applies to every slot, so agree on it with their owners. "
+                            + " The alternative is a limit, which applies to every slot, so agree on it with their owners. "
                             + WalAllowance.WITHOUT_SUPERUSER
                             + " This example loses no slot now; lower it if the disk is smaller:\n"
                             + WalAllowance.statements(example));
