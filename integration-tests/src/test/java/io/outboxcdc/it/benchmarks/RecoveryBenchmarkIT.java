@@ -34,7 +34,7 @@ import static org.awaitility.Awaitility.await;
 
 /**
  * Recovers outages of {@code -Drecovery.sizes} events of 240 B, beside a writer and the audit, and compares that with a stock snapshot.
- * Then it reinserts {@code -Drecovery.reinserted} events with this release and with 0.5.0. Each command runs in a new JVM.
+ * Then it reinserts {@code -Drecovery.reinserted} events. The connector has the shipped file, and each command runs in a new JVM.
  */
 @Tag("benchmark")
 class RecoveryBenchmarkIT {
@@ -54,12 +54,19 @@ class RecoveryBenchmarkIT {
 
     @BeforeEach
     void startStack() throws Exception {
-        pipeline = TestStacks.startWithoutConnector(TestHome.options().withJvms(JvmProfile.THROUGHPUT));
+        pipeline = TestStacks.startWithoutConnector(TestHome.options()
+                .withJvms(JvmProfile.THROUGHPUT)
+                .withWorkerSettings(Map.of("exactly.once.source.support", "disabled")));
         stack = pipeline.stack();
         outbox = new OutboxTable(stack.postgres());
         TestKafka.of(stack)
                 .createTopics(List.of(new NewTopic(TOPIC, 3, (short) 1), new NewTopic("snapshot", 3, (short) 1)));
-        TestStacks.deployConnector(pipeline);
+        Map<String, String> settings = ConnectorVariant.theFile();
+        settings.put("database.sslmode", "disable");
+        settings.put("database.port", String.valueOf(stack.postgres().port()));
+        settings.put("database.dbname", stack.postgres().database());
+        settings.put("database.password", stack.cdcPassword());
+        pipeline.deployConnector(settings);
         if (Boolean.getBoolean("recovery.profile")) {
             outbox.execute("ALTER SYSTEM SET log_min_duration_statement = 150");
             outbox.execute("SELECT pg_reload_conf()");
@@ -181,7 +188,7 @@ class RecoveryBenchmarkIT {
 
     /** Debezium's class publishes as many rows in order, on the worker that the recovery has warmed up. */
     private static void snapshot(int size) throws Exception {
-        Map<String, String> settings = ConnectorVariant.shipped("outbox-connector.json");
+        Map<String, String> settings = ConnectorVariant.shipped("outbox-connector-at-least-once.json");
         settings.putAll(Map.of(
                 "connector.class",
                 "io.debezium.connector.postgresql.PostgresConnector",
@@ -203,7 +210,8 @@ class RecoveryBenchmarkIT {
                 "route",
                 ConnectorVariant.ROUTER + "route.topic.replacement",
                 "snapshot"));
-        settings.put("poll.interval.ms", "5");
+        settings.putAll(
+                Map.of("poll.interval.ms", "5", "max.batch.size", "16384", "producer.override.linger.ms", "50"));
         outbox.execute("GRANT SELECT ON outbox TO outbox_cdc");
         try (SequencedEvents copies = events("snapshot")) {
             time(size, "stock snapshot", () -> {
