@@ -20,6 +20,7 @@ import java.sql.SQLException;
 import java.time.Duration;
 import java.util.List;
 import java.util.Map;
+import java.util.OptionalDouble;
 import java.util.UUID;
 import java.util.function.Function;
 
@@ -160,12 +161,20 @@ final class Twins implements AutoCloseable {
                 "SELECT pg_current_wal_lsn() - restart_lsn FROM pg_replication_slots WHERE slot_name = '" + slot + "'");
     }
 
+    /** Waits for an offset, because a task that has just started stores its first one after it has delivered. */
     double averageOffsetBytesSince(long epochMillis) {
+        return await("an offset")
+                .atMost(SOON)
+                .pollDelay(Duration.ZERO)
+                .until(() -> storedOffsetBytesSince(epochMillis), OptionalDouble::isPresent)
+                .orElseThrow();
+    }
+
+    private OptionalDouble storedOffsetBytesSince(long epochMillis) {
         return pipeline.topics.records("outbox-connect-offsets").stream()
                 .filter(record -> record.timestamp() >= epochMillis && new String(record.key(), UTF_8).contains(NAME))
                 .mapToInt(record -> record.value().length)
-                .average()
-                .orElse(Double.POSITIVE_INFINITY);
+                .average();
     }
 
     /** The metrics of the actions that the monitor has taken. */
