@@ -285,7 +285,7 @@ LANGUAGE sql STABLE SET search_path = pg_catalog, pg_temp AS $installed$
         -- column, operators apply 30_publication.sql with it on, which removes the publication's column list, and afterwards
         -- without it, which restores the list.
         - ARRAY(SELECT 'publish_created_at' FROM public.outbox_schema_version
-            WHERE version = '0.12.0' AND given ->> 'publish_created_at' IS NOT NULL)
+            WHERE version = '0.13.0' AND given ->> 'publish_created_at' IS NOT NULL)
 $installed$;
 
 CREATE OR REPLACE PROCEDURE public.outbox_record_script(script text, version text, given jsonb DEFAULT '{}')
@@ -304,6 +304,6 @@ REVOKE ALL ON ROUTINE public.outbox_read_settings(jsonb), public.outbox_installe
 GRANT EXECUTE ON FUNCTION public.outbox_read_settings(jsonb), public.outbox_installed_settings() TO outbox_cdc; -- 40_slot.sql may run as outbox_cdc
 GRANT SELECT ON public.outbox_schema_version TO outbox_cdc, outbox_monitor;
 
-CALL public.outbox_record_script('15_event_rules.sql', '0.12.0');
+CALL public.outbox_record_script('15_event_rules.sql', '0.13.0');
 
 DO $$ BEGIN PERFORM set_config('search_path', current_setting('outbox_script.path'), current_setting('outbox_script.local') = 'on'); END $$;

@@ -396,7 +396,7 @@ COMMENT ON TABLE public.outbox_slot_log IS 'Audit log of outboxctl slot operatio
 DO $$ BEGIN
     IF EXISTS (SELECT FROM pg_proc WHERE oid = to_regproc('public.outbox_record_script')
             AND proowner = to_regrole('outbox_owner') AND has_function_privilege(oid, 'EXECUTE')) THEN
-        CALL public.outbox_record_script('20_outbox.sql', '0.12.0', jsonb_build_object(
+        CALL public.outbox_record_script('20_outbox.sql', '0.13.0', jsonb_build_object(
             'topic_prefix', current_setting('outbox.topic_prefix', true)));
     END IF;
 END $$;

@@ -398,7 +398,7 @@ $first$;
 DO $$ BEGIN
     IF EXISTS (SELECT FROM pg_proc WHERE oid = to_regproc('public.outbox_record_script')
             AND proowner = to_regrole('outbox_owner') AND has_function_privilege(oid, 'EXECUTE')) THEN
-        CALL public.outbox_record_script('26_partitions.sql', '0.12.0');
+        CALL public.outbox_record_script('26_partitions.sql', '0.13.0');
     END IF;
 END $$;
 

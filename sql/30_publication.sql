@@ -297,7 +297,7 @@ DO $$ BEGIN
     IF EXISTS (SELECT FROM pg_proc WHERE oid = to_regproc('public.outbox_record_script')
             AND proowner = to_regrole('outbox_owner') AND has_function_privilege(oid, 'EXECUTE'))
             AND lower(current_setting('outbox.replication', true)) IS DISTINCT FROM 'off' THEN
-        CALL public.outbox_record_script('30_publication.sql', '0.12.0', jsonb_build_object(
+        CALL public.outbox_record_script('30_publication.sql', '0.13.0', jsonb_build_object(
             'publication_name', current_setting('outbox.publication_name', true),
             'publish_created_at', current_setting('outbox.publish_created_at', true)));
     END IF;

@@ -111,7 +111,7 @@ GRANT SELECT (id, aggregate_type, aggregate_id, created_at, xmin, xmax, cmin) ON
 DO $$ BEGIN
     IF EXISTS (SELECT FROM pg_proc WHERE oid = to_regproc('public.outbox_record_script')
             AND proowner = to_regrole('outbox_owner') AND has_function_privilege(oid, 'EXECUTE')) THEN
-        CALL public.outbox_record_script('50_grants.sql', '0.12.0', jsonb_build_object(
+        CALL public.outbox_record_script('50_grants.sql', '0.13.0', jsonb_build_object(
             'slot_failover', current_setting('outbox.slot_failover', true), 'writers_lock', current_setting('outbox.writers_lock', true)));
     END IF;
 END $$;

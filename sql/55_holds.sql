@@ -87,7 +87,7 @@ GRANT SELECT ON public.outbox_waiting TO outbox_cdc, outbox_monitor;
 DO $$ BEGIN
     IF EXISTS (SELECT FROM pg_proc WHERE oid = to_regproc('public.outbox_record_script')
             AND proowner = to_regrole('outbox_owner') AND has_function_privilege(oid, 'EXECUTE')) THEN
-        CALL public.outbox_record_script('55_holds.sql', '0.12.0');
+        CALL public.outbox_record_script('55_holds.sql', '0.13.0');
     END IF;
 END $$;
 

@@ -125,7 +125,7 @@ DO $$ BEGIN
     IF EXISTS (SELECT FROM pg_proc WHERE oid = to_regproc('public.outbox_record_script')
             AND proowner = to_regrole('outbox_owner') AND has_function_privilege(oid, 'EXECUTE'))
             AND lower(current_setting('outbox.table_free', true)) IS DISTINCT FROM 'off' THEN
-        CALL public.outbox_record_script('60_table_free.sql', '0.12.0');
+        CALL public.outbox_record_script('60_table_free.sql', '0.13.0');
     END IF;
 END $$;
 

@@ -339,7 +339,7 @@ DO $$ BEGIN
     IF EXISTS (SELECT FROM pg_proc WHERE oid = to_regproc('public.outbox_record_script')
             AND proowner = to_regrole('outbox_owner') AND has_function_privilege(oid, 'EXECUTE'))
             AND lower(current_setting('outbox.polling', true)) IS DISTINCT FROM 'off' THEN
-        CALL public.outbox_record_script('65_polling.sql', '0.12.0');
+        CALL public.outbox_record_script('65_polling.sql', '0.13.0');
     END IF;
 END $$;
 

@@ -298,6 +298,6 @@ COMMENT ON TABLE public.inbox_message IS
 
 -- outboxctl schema reads the version from this comment. It comes last, so that an interrupted script does not count as applied.
 COMMENT ON TABLE public.inbox IS
-    'Message ids claimed by each consumer, for deduplication. A claim commits together with its effect. Schema version 0.12.0.';
+    'Message ids claimed by each consumer, for deduplication. A claim commits together with its effect. Schema version 0.13.0.';
 
 DO $$ BEGIN PERFORM set_config('search_path', current_setting('outbox_script.path'), current_setting('outbox_script.local') = 'on'); END $$;

@@ -34,7 +34,7 @@ spec:
     config.providers.env.param.allowlist.pattern: OUTBOX_.*
   # Built with connector-configs/strimzi/Dockerfile, because Pod Security "restricted" rejects the pod of spec.build.
   # Strimzi restarts the workers only if this line changes, so give each plugin archive its own tag.
-  image: "registry.example.com/outbox-connect:0.12.0" # yours
+  image: "registry.example.com/outbox-connect:0.13.0" # yours
   resources:
     requests:
       cpu: 500m

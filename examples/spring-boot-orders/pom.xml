@@ -17,7 +17,7 @@
 
   <properties>
     <java.version>25</java.version>
-    <outbox.version>0.12.0</outbox.version>
+    <outbox.version>0.13.0</outbox.version>
   </properties>
 
   <dependencies>

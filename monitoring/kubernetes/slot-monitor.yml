@@ -67,7 +67,7 @@ spec:
           type: RuntimeDefault
       containers:
         - name: slot-monitor
-          image: "registry.example.com/outbox-monitor:0.12.0" # yours
+          image: "registry.example.com/outbox-monitor:0.13.0" # yours
           env:
             # Connect directly to the primary. A recovery cannot work through a connection pooler.
             - name: OUTBOX_DB_HOST
