@@ -54,9 +54,9 @@ BEGIN
         RETURN;
     END IF;
     -- created_at uses clock_timestamp(), not now(), because a replay needs it to order the rows of one statement. A
-    -- partitioned table's primary key must include the partition key.
+    -- partitioned table's primary key must include the partition key. The id gets its default below.
     EXECUTE format('CREATE TABLE public.outbox (
-        id             uuid        NOT NULL DEFAULT gen_random_uuid(),
+        id             uuid        NOT NULL,
         aggregate_type text        NOT NULL,
         aggregate_id   text        NOT NULL,
         event_type     text,
@@ -177,15 +177,6 @@ BEGIN
         EXECUTE format('ALTER TABLE public.outbox ALTER COLUMN %I SET NOT NULL', nullable.name);
     END LOOP;
 
-    IF EXISTS (SELECT FROM pg_attribute WHERE attrelid = 'public.outbox'::regclass AND attname = 'id' AND NOT atthasdef) THEN
-        PERFORM public.outbox_lock();
-        ALTER TABLE public.outbox ALTER COLUMN id SET DEFAULT gen_random_uuid();
-        -- A migration to partitions may be in progress. Its swap step requires the same column defaults in both tables.
-        IF to_regclass('public.outbox_next') IS NOT NULL THEN
-            ALTER TABLE public.outbox_next ALTER COLUMN id SET DEFAULT gen_random_uuid();
-        END IF;
-    END IF;
-
     SELECT pg_get_constraintdef(oid) INTO existing FROM pg_constraint
     WHERE conrelid = 'public.outbox'::regclass AND conname = 'outbox_event_legal';
     arguments := format('headers, %s, %s, %s)', 249 - length(prefix), max_setting,
@@ -202,6 +193,33 @@ BEGIN
     END IF;
 END
 $constraints$;
+
+-- Ids are UUIDv7. With random ids, nearly every insert into a large outbox writes a whole page of the primary key to the WAL.
+-- The expression is used on PostgreSQL 18 too, instead of uuidv7(), so that a dump can be restored on any version.
+DO $id$
+DECLARE
+    time_ordered constant text := $$encode(set_bit(set_bit(overlay(uuid_send(gen_random_uuid())
+        PLACING substr(int8send((extract(epoch FROM clock_timestamp()) * 1000)::bigint), 3) FROM 1 FOR 6), 52, 1), 53, 1), 'hex')::uuid$$;
+    installed constant text := (SELECT pg_get_expr(adbin, adrelid) FROM pg_attrdef JOIN pg_attribute ON (attrelid, attnum) = (adrelid, adnum)
+        WHERE adrelid = 'public.outbox'::regclass AND attname = 'id');
+BEGIN
+    IF installed <> 'gen_random_uuid()' THEN
+        RETURN;
+    END IF;
+    -- Random ids were the default until 0.12. In a later installation, they are the user's choice.
+    IF installed IS NOT NULL AND to_regclass('public.outbox_schema_version') IS NOT NULL THEN
+        IF EXISTS (SELECT FROM public.outbox_schema_version WHERE script = '20_outbox.sql' AND version !~ '^0[.]([0-9]|1[0-2])[.]') THEN
+            RETURN;
+        END IF;
+    END IF;
+    PERFORM public.outbox_lock();
+    EXECUTE 'ALTER TABLE public.outbox ALTER COLUMN id SET DEFAULT ' || time_ordered;
+    -- A migration to partitions may be in progress. Its swap step requires the same column defaults in both tables.
+    IF to_regclass('public.outbox_next') IS NOT NULL THEN
+        EXECUTE 'ALTER TABLE public.outbox_next ALTER COLUMN id SET DEFAULT ' || time_ordered;
+    END IF;
+END
+$id$;
 
 -- CONNECT is granted at the first installation only, so that applying the scripts again does not undo a REVOKE.
 DO $access$

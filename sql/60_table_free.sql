@@ -79,7 +79,9 @@ BEGIN
             event_type     text,
             payload        jsonb,
             headers        jsonb DEFAULT NULL,
-            id             uuid  DEFAULT gen_random_uuid())
+            -- UUIDv7, as in 20_outbox.sql, for the index of a consumer's inbox.
+            id             uuid  DEFAULT encode(set_bit(set_bit(overlay(uuid_send(gen_random_uuid())
+                PLACING substr(int8send((extract(epoch FROM clock_timestamp()) * 1000)::bigint), 3) FROM 1 FOR 6), 52, 1), 53, 1), 'hex')::uuid)
         RETURNS uuid LANGUAGE plpgsql SET search_path = pg_catalog, pg_temp AS $body$
         DECLARE
             missing text := CASE

@@ -1,4 +1,3 @@
-import { randomUUID } from 'node:crypto';
 import { pool, transaction } from './database.js';
 
 const [number, total] = process.argv.slice(2);
@@ -11,8 +10,8 @@ await transaction(async (client) => {
   // Writing the order's row first locks the aggregate.
   await client.query('INSERT INTO billing.orders (number, total) VALUES ($1, $2)', [number, total]);
   await client.query(
-    'INSERT INTO outbox (id, aggregate_type, aggregate_id, event_type, payload) VALUES ($1, $2, $3, $4, $5)',
-    [randomUUID(), 'order', number, 'OrderPlaced', JSON.stringify({ total })],
+    'INSERT INTO outbox (aggregate_type, aggregate_id, event_type, payload) VALUES ($1, $2, $3, $4)',
+    ['order', number, 'OrderPlaced', JSON.stringify({ total })],
   );
 });
 await pool.end();

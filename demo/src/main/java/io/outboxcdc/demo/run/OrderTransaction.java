@@ -20,7 +20,7 @@ import java.util.UUID;
  */
 public final class OrderTransaction {
 
-    private static final Outbox OUTBOX = Outbox.builder().ids(UUID::randomUUID).build();
+    private static final Outbox OUTBOX = Outbox.create();
 
     /** An appended event, which commits or rolls back with the transaction. */
     record Appended(UUID id, Aggregate aggregate, long version) {}

@@ -49,7 +49,8 @@ class DelayedEventsIT {
         }
         database.execute("CREATE SCHEMA orders; SET search_path = orders;"
                 + Files.readString(RESOURCES.resolve("db/migration/V3__delayed_events.sql"))
-                + Files.readString(RESOURCES.resolve("db/migration/V4__delayed_event_headers.sql")));
+                + Files.readString(RESOURCES.resolve("db/migration/V4__delayed_event_headers.sql"))
+                + Files.readString(RESOURCES.resolve("db/migration/V5__delayed_event_ids.sql")));
         publishDue = Files.readString(RESOURCES.resolve("publish-due-events.sql"));
     }
 

@@ -20,8 +20,8 @@ record R2dbcOrders(DatabaseClient database, TransactionalOperator transactions) 
     /** Fails with NoTransactionException outside a transaction, where the event would commit on its own. */
     Mono<Void> append(String type, String id, String eventType, String json) {
         Mono<Void> insert = database.sql("""
-                INSERT INTO outbox (id, aggregate_type, aggregate_id, event_type, payload)
-                SELECT gen_random_uuid(), :type, :id, :eventType, CAST(:json AS jsonb)
+                INSERT INTO outbox (aggregate_type, aggregate_id, event_type, payload)
+                SELECT :type, :id, :eventType, CAST(:json AS jsonb)
                 FROM pg_advisory_xact_lock(hashtextextended(:type || '/' || :id, 0))""")
                 .bindValues(Map.of("type", type, "id", id, "eventType", eventType, "json", json))
                 .then();

@@ -32,7 +32,6 @@ import java.sql.DriverManager;
 import java.sql.PreparedStatement;
 import java.sql.SQLException;
 import java.util.List;
-import java.util.UUID;
 import java.util.regex.Pattern;
 
 import static org.assertj.core.api.Assertions.assertThat;
@@ -141,8 +140,7 @@ class WriterSamplesIT {
         try (Connection connection = DriverManager.getConnection(database.url("shop") + "&stringtype=unspecified")) {
             for (String statement : statements) {
                 try (PreparedStatement insert = connection.prepareStatement(statement)) {
-                    List<String> values = List.of(
-                            UUID.randomUUID().toString(), "order", "42", "Placed", "{\"n\": 1}", "{\"a\": \"b\"}");
+                    List<String> values = List.of("order", "42", "Placed", "{\"n\": 1}", "{\"a\": \"b\"}");
                     for (int i = 0; i < values.size(); i++) {
                         insert.setString(i + 1, values.get(i));
                     }
