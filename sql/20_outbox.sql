@@ -70,6 +70,8 @@ BEGIN
         -- Retention finds expired rows through this index.
         CREATE INDEX outbox_created_at ON public.outbox (created_at);
     END IF;
+    -- Revoke default privileges now, before an application can depend on them.
+    CALL public.outbox_adopt(ARRAY['public.outbox'], '{}');
     -- If the outbox was dropped and is being recreated, its maintenance settings still exist and must match.
     IF to_regclass('public.outbox_upkeep') IS NOT NULL THEN
         EXECUTE 'UPDATE public.outbox_upkeep SET partition_by = $1' USING nullif(partition_by, 'none');

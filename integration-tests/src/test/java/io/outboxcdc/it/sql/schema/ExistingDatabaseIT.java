@@ -58,11 +58,23 @@ class ExistingDatabaseIT extends EachPostgresVersion {
         assertThat(openToAnon()).containsExactly("inbox", "inbox_message", "outbox");
     }
 
-    @Test
-    void defaultPrivilegesAreRevokedFromInternalsAndReportedOnTheOutbox() throws SQLException {
+    @ParameterizedTest
+    @CsvSource({"outbox.polling,on", "outbox.partition_by,day"})
+    void aNewInstallationHasNoDefaultPrivileges(String setting, String value) throws SQLException {
         grantEverythingToAnon();
 
-        String notices = database.install(SCRIPTS.with("outbox.polling", "on"));
+        database.install(SCRIPTS.with(setting, value));
+
+        assertThat(openToAnon()).isEmpty();
+    }
+
+    @Test
+    void aLaterGrantOnTheOutboxStaysAndIsReported() throws SQLException {
+        grantEverythingToAnon();
+        database.install(SCRIPTS);
+        database.run("GRANT INSERT ON outbox TO anon");
+
+        String notices = database.install(SCRIPTS);
 
         assertThat(openToAnon()).containsExactly("outbox");
         assertThat(notices).contains("REVOKE ALL ON public.outbox FROM anon");
@@ -175,7 +187,7 @@ class ExistingDatabaseIT extends EachPostgresVersion {
     private List<String> openToAnon() throws SQLException {
         return database.query("""
                 SELECT relname FROM pg_class WHERE relnamespace = 'public'::regnamespace AND relkind IN ('r', 'p')
-                    AND has_table_privilege('anon', oid, 'SELECT, INSERT, UPDATE, DELETE')
+                    AND has_table_privilege('anon', oid, 'SELECT, INSERT, UPDATE, DELETE, TRUNCATE, TRIGGER')
                 UNION SELECT proname FROM pg_proc WHERE pronamespace = 'public'::regnamespace
                     AND proname !~ '_(refuse|event_is_legal|shard_of|wake_relays|guard_publication)$'
                     AND has_function_privilege('anon', oid, 'EXECUTE')

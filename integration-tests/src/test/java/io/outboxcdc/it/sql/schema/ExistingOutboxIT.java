@@ -182,8 +182,8 @@ class ExistingOutboxIT extends EachPostgresVersion {
     }
 
     @Test
-    void reportsARoleThatDefaultPrivilegesLetIntoTheShippedOutbox() throws SQLException {
-        database.run("CREATE ROLE anon", "ALTER DEFAULT PRIVILEGES IN SCHEMA public GRANT ALL ON TABLES TO anon");
+    void reportsARoleThatDefaultPrivilegesLetReadTheShippedOutbox() throws SQLException {
+        database.run("CREATE ROLE anon", "ALTER DEFAULT PRIVILEGES IN SCHEMA public GRANT SELECT ON TABLES TO anon");
         database.apply();
         config.putAll(Map.of("slot.name", "outbox", "publication.name", "outbox"));
         assertThat(findings()).containsExactly("WARNING TABLE_GRANTEES table public.outbox");
