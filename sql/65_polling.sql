@@ -213,6 +213,7 @@ DECLARE
     installed constant jsonb := current_setting('outbox_script.installed');
     wake text := lower(coalesce(nullif(current_setting('outbox.polling_notify', true), ''), installed ->> 'polling_notify'));
     shards int;
+    numbering "char";
     trigger_shards text;
     existing text;
 BEGIN
@@ -263,10 +264,21 @@ BEGIN
     END
     $number$;
     REVOKE ALL ON FUNCTION public.outbox_number_at_commit() FROM PUBLIC;
-    IF NOT EXISTS (SELECT FROM pg_trigger WHERE tgrelid = 'public.outbox'::regclass AND tgname = 'outbox_number_at_commit') THEN
+    numbering := (SELECT tgenabled FROM pg_trigger WHERE tgrelid = 'public.outbox'::regclass AND tgname = 'outbox_number_at_commit');
+    IF coalesce(numbering, 'O') = 'O' THEN
         PERFORM public.outbox_lock();
-        CREATE CONSTRAINT TRIGGER outbox_number_at_commit AFTER INSERT ON public.outbox DEFERRABLE INITIALLY DEFERRED
-            FOR EACH ROW WHEN (NEW.published_at IS NULL) EXECUTE FUNCTION public.outbox_number_at_commit();
+        IF numbering IS NOT NULL THEN
+            DROP TRIGGER outbox_number_at_commit ON public.outbox;
+        END IF;
+        -- Writers with session_replication_role = replica are numbered too. A restore or a subscription has that role as well,
+        -- but its rows keep their numbers, which this server's sequence has not reached yet.
+        EXECUTE format($trigger$
+            CREATE CONSTRAINT TRIGGER outbox_number_at_commit AFTER INSERT ON public.outbox DEFERRABLE INITIALLY DEFERRED
+            FOR EACH ROW WHEN (NEW.published_at IS NULL AND CASE
+                WHEN current_setting('session_replication_role') = 'replica' AND has_sequence_privilege(%1$L::regclass, 'SELECT')
+                THEN NEW.seq <= pg_sequence_last_value(%1$L) ELSE true END)
+            EXECUTE FUNCTION public.outbox_number_at_commit()$trigger$, pg_get_serial_sequence('public.outbox', 'seq'));
+        ALTER TABLE public.outbox ENABLE ALWAYS TRIGGER outbox_number_at_commit;
     END IF;
 
     SELECT count(*) INTO shards FROM public.outbox_shard;

@@ -3,11 +3,14 @@ package io.outboxcdc.it.sql.relay;
 import io.outboxcdc.it.fixture.DocumentedSql;
 import io.outboxcdc.it.sql.fixture.EachPostgresVersion;
 import io.outboxcdc.it.sql.fixture.TestDatabase;
+import io.outboxcdc.it.sql.schema.SchemaUpgradeIT;
 import io.outboxcdc.sql.PipelineNames;
 import io.outboxcdc.sql.SqlScripts;
 import io.outboxcdc.sql.TableName;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
 
 import java.io.IOException;
 import java.nio.file.Files;
@@ -44,6 +47,46 @@ class NumberedAtCommitIT extends EachPostgresVersion {
         }
 
         assertThat(order()).containsExactly("1", "2", "3", "4");
+    }
+
+    @ParameterizedTest
+    @ValueSource(booleans = {false, true})
+    void aWriterInTheReplicaRoleGetsTheNumbersOfItsCommit(boolean upgraded) throws Exception {
+        if (upgraded) {
+            database.install(SchemaUpgradeIT.released("0.11.0").with("outbox.polling", "on"));
+            database.run("ALTER TABLE outbox ALTER published_at DROP DEFAULT");
+        }
+        database.apply(RELAY);
+        database.run(
+                "CREATE ROLE shop LOGIN IN ROLE outbox_writer",
+                "ALTER ROLE shop SET session_replication_role = replica");
+
+        try (Connection superuser = database.connect();
+                Connection writer = database.connect("shop")) {
+            execute(superuser, "SET session_replication_role = replica", "BEGIN", insert(3));
+            execute(writer, "BEGIN", insert(2));
+            database.run(insert(1));
+            execute(writer, "COMMIT");
+            execute(superuser, "COMMIT");
+        }
+
+        assertThat(order()).containsExactly("1", "2", "3");
+    }
+
+    /** A restore or a subscription copies rows in their physical order, and sets the sequence afterwards. */
+    @Test
+    void rowsThatAreCopiedInTheReplicaRoleKeepTheirNumbers() throws SQLException {
+        database.apply(RELAY);
+
+        database.run(
+                "BEGIN",
+                "SET LOCAL session_replication_role = replica",
+                "INSERT INTO outbox (aggregate_type, aggregate_id, payload, seq) OVERRIDING SYSTEM VALUE"
+                        + " VALUES ('order', '7', '2', 20), ('order', '7', '1', 10)",
+                "SELECT setval(pg_get_serial_sequence('outbox', 'seq'), 20)",
+                "COMMIT");
+
+        assertThat(order()).containsExactly("1", "2");
     }
 
     @Test
