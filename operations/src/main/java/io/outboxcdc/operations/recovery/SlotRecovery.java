@@ -19,7 +19,6 @@ import io.outboxcdc.pipeline.operation.ProgressLog;
 import io.outboxcdc.sql.internal.task.ConnectorOffset;
 import io.outboxcdc.sql.internal.task.ListPosition;
 import io.outboxcdc.sql.internal.task.OffsetKey;
-import io.outboxcdc.sql.internal.task.OutboxName;
 
 import java.sql.Connection;
 import java.sql.SQLException;
@@ -198,11 +197,11 @@ public final class SlotRecovery {
     /**
      * Deletes the offset. If the database has lost delivered WAL, it leaves an offset with only the labels that report this
      * divergence, unless the connector has Debezium's class, which cannot read an offset without a position. Without a registry,
-     * a task with {@code outbox.name} also needs a label, or it would take the older rows for skipped ones.
+     * the task also needs a label, or it would take the older rows for skipped ones.
      */
     private void clearOffsetPosition(OffsetHistory history, boolean registered) {
         Map<String, Object> labels = history.divergenceLabels();
-        if (!registered && OutboxName.in(connector.pipeline().settings().raw()).isPresent()) {
+        if (!registered) {
             OffsetKey.SLOT.put(labels, slot);
         }
         if (labels.isEmpty() || !connector.pipeline().usesOutboxConnector()) {
