@@ -56,16 +56,40 @@ class StoredInboxIT {
         if (release.minor() >= 4) {
             assertCheckpointsMatch(release, database);
         }
+        if (release.minor() >= 12) {
+            assertASequenceIdIsClaimedForItsTopicOnly(database);
+        }
+    }
+
+    private static void assertASequenceIdIsClaimedForItsTopicOnly(TestDatabase database) throws Exception {
+        List<String> topics = new ArrayList<>();
+        InboxReceiver receiver = InboxReceiver.of(
+                source(database),
+                Inbox.of("shipping"),
+                RetryPolicy.forever(),
+                (_, message) -> topics.add(message.topic()));
+
+        receiver.receive(StoredRecord.withId("orders", "42"));
+        receiver.receive(StoredRecord.withId("returns", "42"));
+
+        assertThat(topics).containsExactly("returns");
+    }
+
+    private static PGSimpleDataSource source(TestDatabase database) {
+        PGSimpleDataSource source = new PGSimpleDataSource();
+        source.setUrl(database.url("postgres"));
+        return source;
     }
 
     private static List<StoredRecord> retryParked(TestDatabase database) throws Exception {
         Outboxctl.run(Map.of("JDBC_URL", database.url("postgres")), "inbox", "retry", "--all", "--yes")
                 .expect(0);
-        PGSimpleDataSource source = new PGSimpleDataSource();
-        source.setUrl(database.url("postgres"));
         List<StoredRecord> handled = new ArrayList<>();
         InboxReceiver receiver = InboxReceiver.of(
-                source, INBOX, RetryPolicy.forever(), (connection, message) -> handled.add(asRecord(message)));
+                source(database),
+                INBOX,
+                RetryPolicy.forever(),
+                (connection, message) -> handled.add(asRecord(message)));
         boolean due = true;
         while (due) {
             due = receiver.retryDue();

@@ -7,7 +7,10 @@ import io.outboxcdc.it.sql.fixture.TestDatabase;
 import io.outboxcdc.pipeline.binding.RecordedCluster;
 import io.outboxcdc.pipeline.postgres.slot.ComparisonMark;
 import io.outboxcdc.relay.core.BatchNote;
+import io.outboxcdc.relay.database.Statements;
+import io.outboxcdc.relay.database.TopicRecord;
 import io.outboxcdc.sql.TableName;
+import io.outboxcdc.sql.internal.task.ConnectorOffset;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.extension.RegisterExtension;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -18,6 +21,7 @@ import java.sql.Connection;
 import java.sql.SQLException;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Map;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
@@ -28,6 +32,7 @@ class StoredDeliveryIT {
     static final List<StoredRelease> RELEASES = StoredRelease.having("database");
 
     private static final List<TableName> OUTBOX = List.of(new TableName("public", "outbox"));
+    private static final List<TableName> OWN = List.of(new TableName("app", "own"));
 
     @RegisterExtension
     final Databases databases = new Databases();
@@ -44,13 +49,17 @@ class StoredDeliveryIT {
             assertThat(database.query("SELECT event_id FROM outbox_kept_row")).contains(release.event("letter"));
         }
         if (release.minor() >= 4) {
+            // The count includes held events, which the first audit of 0.12.0 reaches back to.
             assertThat(database.one("SELECT max(missing) || ' ' || (max(verified) > 0) FROM outbox_audit_mark"))
-                    .isEqualTo("2 true");
+                    .isEqualTo(release.minor() >= 12 ? "4 true" : "2 true");
             assertThat(database.query("SELECT event_id FROM outbox_audit_event WHERE state = 'accepted'"))
                     .isEqualTo(release.events("accepted"));
         }
         if (release.minor() >= 11) {
             assertClustersAndRecovery(release, database);
+        }
+        if (release.minor() >= 12) {
+            assertRelayTopicsAndComparisons(release, database);
         }
     }
 
@@ -65,7 +74,7 @@ class StoredDeliveryIT {
                 List<String> ids = database.query(
                         "SELECT id FROM outbox WHERE seq = ANY (ARRAY%s) ORDER BY seq".formatted(note.seqs()));
                 long marked = Long.parseLong(database.one(
-                        "SELECT batch FROM outbox_shard WHERE shard = " + group.substring("outbox-relay-".length())));
+                        "SELECT batch FROM outbox_shard WHERE shard = " + group.substring(group.lastIndexOf('-') + 1)));
 
                 assertThat(note.digest()).isEqualTo(BatchNote.digest(ids));
                 assertThat(note.number()).isBetween(marked, marked + 1);
@@ -91,12 +100,30 @@ class StoredDeliveryIT {
         String comment = Files.readString(release.file("row-type-comment.txt")).strip();
         database.run("COMMENT ON TYPE app.own IS $$" + comment + "$$");
         try (Connection connection = database.connect()) {
-            assertThat(new ComparisonMark(connection, "own")
-                            .read(List.of(new TableName("app", "own")))
-                            .recovered())
+            assertThat(new ComparisonMark(connection, "own").read(OWN).recovered())
                     .isNotEmpty()
-                    .isEqualTo(comment);
+                    .isEqualTo(comment.lines().toList().getLast());
         }
+    }
+
+    /** A comparison names the transaction from which a change of the publication may have omitted rows. */
+    private static void assertRelayTopicsAndComparisons(StoredRelease release, TestDatabase database) throws Exception {
+        JsonNode facts = release.json("offsets/quiet.json");
+        String topicId =
+                facts.requiredAt("/kafka/topics/outbox.event.invoice/id").asText();
+        String comment = Files.readString(release.file("row-type-comment.txt"));
+        try (Connection connection = database.connect()) {
+            assertThat(new TopicRecord(new Statements(connection, OUTBOX.getFirst())).entries())
+                    .containsExactly(Map.entry("outbox.event.invoice", topicId));
+            assertThat(new ComparisonMark(connection, "outbox").read(OUTBOX).before())
+                    .contains(release.json("moved-slot.json")
+                            .required("compared_xid")
+                            .asLong());
+            assertThat(new ComparisonMark(connection, "own").read(OWN).before())
+                    .hasValueSatisfying(xid -> assertThat(comment).contains("before transaction " + xid + "\n"));
+        }
+        assertThat(new ConnectorOffset(StoredRelease.offset(facts.required("offsets"), "outbox")).publishedSince())
+                .isPresent();
     }
 
     private static List<String> recordedClusters(TestDatabase database) throws SQLException {

@@ -3,9 +3,12 @@ package io.outboxcdc.it.stored;
 import com.fasterxml.jackson.databind.JsonNode;
 import io.outboxcdc.it.fixture.CommandResult;
 import io.outboxcdc.it.fixture.ConnectCalls;
+import io.outboxcdc.it.fixture.ConnectorVariant;
 import io.outboxcdc.it.fixture.OnSharedPipeline;
 import io.outboxcdc.it.fixture.Outboxctl;
 import io.outboxcdc.it.fixture.TestStacks;
+import io.outboxcdc.pipeline.connect.file.ShippedConnector;
+import io.outboxcdc.sql.internal.task.LetterOrigin;
 import org.apache.kafka.clients.admin.NewTopic;
 import org.apache.kafka.clients.producer.KafkaProducer;
 import org.junit.jupiter.api.MethodOrderer;
@@ -81,7 +84,7 @@ class StoredPipelineIT extends OnSharedPipeline {
     @Test
     @Order(1)
     void theLettersAreListedWithTheirStatesInTheJournal() throws Exception {
-        JsonNode letters = run(3, "deadletters list --include-resolved").json().path("letters");
+        JsonNode letters = listLetters(recordedOrigin());
 
         assertThat(idsWith(letters, "state", "unresolved"))
                 .containsExactlyInAnyOrderElementsOf(release.events("letter", "relay letter", "oversized"));
@@ -93,6 +96,16 @@ class StoredPipelineIT extends OnSharedPipeline {
         assertThat(run(0, "deadletters show --payload " + release.event("relay letter"))
                         .output())
                 .contains("Zürich", "30.50");
+    }
+
+    @Test
+    @Order(1)
+    void aLetterOfTheRecordedServerIsOursOnlyWhileItsRowIsKept() throws Exception {
+        assumeTrue(release.minor() >= 12, "Earlier releases recorded no origin.");
+
+        assertThat(listLetters("").findValuesAsText("id"))
+                .contains(release.event("letter"), release.event("relay letter"))
+                .doesNotContain(release.event("redriven"));
     }
 
     @Test
@@ -145,7 +158,12 @@ class StoredPipelineIT extends OnSharedPipeline {
         }
 
         for (Path file : files) {
-            assertThat(ConnectCalls.validate(connect(), "checked", Files.readString(file))
+            // From 0.12.0 on, a file has the address of the database for which it was written.
+            Map<String, String> settings = ConnectorVariant.settings(Files.readString(file));
+            settings.putAll(ShippedConnector.variables("OUTBOX_"));
+            settings.computeIfPresent("database.sslmode", (_, _) -> "prefer");
+
+            assertThat(ConnectCalls.validate(connect(), "checked", ConnectorVariant.json(settings))
                             .problems())
                     .as(file.toString())
                     .isEmpty();
@@ -185,6 +203,26 @@ class StoredPipelineIT extends OnSharedPipeline {
                         .value())
                 .asString(UTF_8)
                 .isEqualTo('"' + "x".repeat(5000) + '"');
+    }
+
+    /** The restored database is on another server, so the manual asks for its former origin. Empty before 0.12.0. */
+    private String recordedOrigin() throws IOException {
+        String header = LetterOrigin.HEADER + "=";
+        return release.records("records.json").stream()
+                .flatMap(record -> record.headers().stream())
+                .filter(each -> each.startsWith(header))
+                .map(each -> each.substring(header.length()))
+                .findFirst()
+                .orElse("");
+    }
+
+    private static JsonNode listLetters(String formerDatabases) {
+        String url = pipeline.stack().postgres().jdbcUrl() + "&options=-c%20outbox.former_databases=" + formerDatabases;
+        Map<String, String> environment = TestStacks.environment(pipeline.stack(), url);
+        return Outboxctl.run(environment, "deadletters", "list", "--include-resolved", "--output=json")
+                .expect(3)
+                .json()
+                .path("letters");
     }
 
     private static List<String> idsWith(JsonNode list, String key, String value) {

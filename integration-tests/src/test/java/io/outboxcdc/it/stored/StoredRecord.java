@@ -23,6 +23,13 @@ public record StoredRecord(
                 Topics.headers(record));
     }
 
+    /** A consumed record that has only an id and a key. */
+    public static ConsumerRecord<byte[], byte[]> withId(String topic, String id) {
+        ConsumerRecord<byte[], byte[]> record = new ConsumerRecord<>(topic, 0, 0, id.getBytes(UTF_8), new byte[0]);
+        record.headers().add("id", id.getBytes(UTF_8));
+        return record;
+    }
+
     public String id() {
         return headers.stream()
                 .filter(header -> header.startsWith("id="))

@@ -1,6 +1,9 @@
 package io.outboxcdc.it.stored.recorder;
 
+import io.outboxcdc.client.inbox.Inbox;
 import io.outboxcdc.client.inbox.InboxConsumer;
+import io.outboxcdc.client.inbox.InboxReceiver;
+import io.outboxcdc.client.inbox.RetryPolicy;
 import io.outboxcdc.it.fixture.ConnectorVariant;
 import io.outboxcdc.it.fixture.OutboxRow;
 import io.outboxcdc.it.fixture.OutboxTable;
@@ -11,6 +14,7 @@ import io.outboxcdc.it.fixture.Shell;
 import io.outboxcdc.it.fixture.TestHome;
 import io.outboxcdc.it.fixture.TestMonitors;
 import io.outboxcdc.it.fixture.TestStacks;
+import io.outboxcdc.it.stored.StoredRecord;
 import io.outboxcdc.pipeline.binding.RecordedCluster;
 import io.outboxcdc.sql.SqlScripts;
 import io.outboxcdc.stack.LocalStack;
@@ -19,6 +23,7 @@ import io.outboxcdc.stack.StartupProgress;
 import org.apache.commons.io.FileUtils;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
+import org.postgresql.ds.PGSimpleDataSource;
 
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -61,6 +66,7 @@ class ReleaseRecorder {
             createLogins();
             deliver();
             parkMessage();
+            claimSequenceId();
             writeLetters();
             writeIncompleteLetter();
             new OwnTableSteps(pipeline).recordIdlePartitionsAndRecovery();
@@ -124,6 +130,14 @@ class ReleaseRecorder {
             pipeline.awaitTrue(
                     "count(*) = 2 AND bool_or(state = 'parked') AND (SELECT count(*) = 3 FROM inbox) FROM inbox_message");
         }
+    }
+
+    /** An id that is no generated UUID is claimed for its topic only. */
+    private void claimSequenceId() throws Exception {
+        PGSimpleDataSource database = new PGSimpleDataSource();
+        database.setUrl(stack.postgres().jdbcUrl());
+        InboxReceiver.of(database, Inbox.of("shipping"), RetryPolicy.forever(), (_, _) -> {})
+                .receive(StoredRecord.withId("orders", "42"));
     }
 
     private void writeLetters() throws Exception {
