@@ -47,7 +47,6 @@ class ReleaseUpgradeIT {
     private static final Path CURRENT = TestHome.path();
     private static final String ORDERS = "outbox.event.order";
     private static final String LETTERS = "outbox.dead-letter";
-    private static final String CONVERSION = "event.converting.failure.handling.mode";
     private static final String SQL_OBJECTS = """
             SELECT string_agg(name, E'\\n') FROM (
                 SELECT format('%s.%s %s', table_name, column_name, data_type) FROM information_schema.columns
@@ -69,7 +68,7 @@ class ReleaseUpgradeIT {
     static void runTheRelease(@TempDir Path folder) throws Exception {
         pipeline = new ReleasedPipeline(folder);
         outbox = pipeline.outbox;
-        connectorFile = pipeline.installWithout(CONVERSION);
+        connectorFile = pipeline.install();
         releasedObjects = outbox.text(SQL_OBJECTS).lines().toList();
         outbox.execute("""
                 INSERT INTO inbox_message (consumer, message_id, lane, topic, record_partition, record_offset, record_time,
@@ -110,19 +109,12 @@ class ReleaseUpgradeIT {
 
     @Test
     @Order(2)
-    void doctorNamesTheStepsThatThePipelineNeedsUntilTheyAreTaken() throws Exception {
-        List<String> before = doctor();
+    void theReleasesFileNeedsNoStepBeforeTheUpgrade() throws Exception {
+        assertThat(doctor()).isSubsetOf("RECOVERY_LOGIN", "SCHEMA_VERSION");
 
-        pipeline.run("deploy " + connectorFile + " --set " + CONVERSION + "=fail")
-                .expect(0);
+        pipeline.run("deploy " + connectorFile).expect(0);
+
         pipeline.assertDelivers();
-
-        List<String> after = doctor();
-        assertThat(before).filteredOn(code -> !after.contains(code)).containsExactly(CONVERSION);
-        assertThat(after).as("for the shipped file").isSubsetOf("RECOVERY_LOGIN");
-
-        outbox.insert(OutboxRow.of("tenant").headers("{\"ID\": \"7\"}"));
-        assertThat(doctor()).contains("HEADER_RESERVED");
     }
 
     @Test
@@ -148,7 +140,7 @@ class ReleaseUpgradeIT {
                 awaitAudit();
                 assertThat(JsonKeys.of(TestMonitors.json(monitor.url(), "api/status")))
                         .containsAll(statusKeys);
-                assertThat(doctor()).doesNotContain("SCHEMA_VERSION", "HEADER_RESERVED");
+                assertThat(doctor()).doesNotContain("SCHEMA_VERSION");
 
                 assertRedriveReleasesTheHold();
 
@@ -180,7 +172,7 @@ class ReleaseUpgradeIT {
             load.assertDelivered(pipeline.topics);
         }
 
-        assertThat(pipeline.routerVersion()).isEqualTo("0.11.0");
+        assertThat(pipeline.routerVersion()).isEqualTo("0.12.0");
         // The released connector would replace a configuration on which its task has failed.
         assertThat(Files.readString(log).substring(logged))
                 .doesNotContain("ClassNotFoundException", "Unable to find class");
@@ -261,7 +253,7 @@ class ReleaseUpgradeIT {
         // A new task makes Debezium reopen the jar that the worker has loaded.
         pipeline.run("restart").expect(0);
         pipeline.assertDelivers();
-        assertThat(pipeline.routerVersion()).isEqualTo("0.11.0");
+        assertThat(pipeline.routerVersion()).isEqualTo("0.12.0");
 
         load.awaitProgress();
         pipeline.restartWorker();

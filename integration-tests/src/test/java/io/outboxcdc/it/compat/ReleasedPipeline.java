@@ -1,6 +1,5 @@
 package io.outboxcdc.it.compat;
 
-import io.outboxcdc.it.faults.WorkerInstallation;
 import io.outboxcdc.it.fixture.CommandResult;
 import io.outboxcdc.it.fixture.ConnectCalls;
 import io.outboxcdc.it.fixture.ConnectorVariant;
@@ -11,15 +10,15 @@ import io.outboxcdc.it.fixture.OutboxTable;
 import io.outboxcdc.it.fixture.Outboxctl;
 import io.outboxcdc.it.fixture.RelayProcess;
 import io.outboxcdc.it.fixture.ReleasedBuild;
-import io.outboxcdc.it.fixture.Releases;
 import io.outboxcdc.it.fixture.SharedPipeline;
 import io.outboxcdc.it.fixture.Shell;
+import io.outboxcdc.it.fixture.TestHome;
 import io.outboxcdc.it.fixture.TestStacks;
 import io.outboxcdc.it.fixture.Topics;
 import io.outboxcdc.it.fixture.VerifyRun;
+import io.outboxcdc.pipeline.connect.file.ShippedConnector;
 import io.outboxcdc.sql.SqlScripts;
 import io.outboxcdc.stack.LocalStack;
-import io.outboxcdc.stack.StackOptions;
 import io.outboxcdc.stack.StartupProgress;
 
 import java.io.IOException;
@@ -40,7 +39,7 @@ final class ReleasedPipeline implements AutoCloseable {
 
     static final String INVOICES = "outbox.event.invoice";
 
-    final Path release = ReleasedBuild.V0_11_0.home();
+    final Path release = ReleasedBuild.V0_12_0.home();
     final LocalStack stack;
     final OutboxTable outbox;
     final Topics topics;
@@ -52,32 +51,23 @@ final class ReleasedPipeline implements AutoCloseable {
         this.folder = folder;
         plugins = Files.createDirectory(folder.resolve("plugins"));
         ReleasedBuild.installPlugin(release, plugins);
-        // The release's recovery does not run on Connect 4.4.
-        WorkerInstallation worker = WorkerInstallation.in(folder.resolve("home"));
-        Releases.install(worker, "4.3.2", Releases.CURRENT);
         SharedPipeline.stopIdle();
         stack = LocalStack.start(
-                StackOptions.of(worker.home()).withWorkerSettings(Map.of("plugin.path", plugins.toString())),
+                TestHome.options().withWorkerSettings(Map.of("plugin.path", plugins.toString())),
                 StartupProgress.SILENT);
         outbox = new OutboxTable(stack.postgres());
         topics = new Topics(stack);
     }
 
-    /** Installs the release's schema and its shipped connector, set to hold aggregates, and returns that connector's file. */
-    Path installWithout(String setting) throws IOException, SQLException {
-        Map<String, String> connector = installSchema();
-        connector.put("transforms.outbox.on.invalid.event", "hold");
-        connector.remove(setting);
-        stack.connect().put("outbox", ConnectorVariant.json(connector));
-        return Files.writeString(folder.resolve("connector.json"), ConnectorVariant.json(connector));
-    }
-
-    /** Returns the settings of the release's shipped connector. */
-    Map<String, String> installSchema() throws IOException, SQLException {
+    /** Installs the release's schema and its shipped connector, with exactly-once, and returns that connector's file. */
+    Path install() throws IOException, SQLException {
         applySql(release);
         outbox.execute("ALTER ROLE outbox_cdc PASSWORD '" + stack.cdcPassword() + "'");
         outbox.execute("ALTER ROLE outbox_monitor PASSWORD '" + VerifyRun.PASSWORD + "'");
-        return ConnectorVariant.settings(Files.readString(release.resolve("connector-configs/outbox-connector.json")));
+        Map<String, String> connector = ShippedConnector.withVariables(release, "OUTBOX_");
+        connector.putAll(ShippedConnector.EXACTLY_ONCE);
+        stack.connect().put("outbox", ConnectorVariant.json(connector));
+        return Files.writeString(folder.resolve("connector.json"), ConnectorVariant.json(connector));
     }
 
     void applySql(Path home) throws SQLException {

@@ -63,11 +63,9 @@ class UpstreamLinksIT {
     }
 
     @Test
-    void aClassThatALaterKafkaHasMovedIsFound() throws Exception {
-        Path jar = ReleasedBuild.routerJar(ReleasedBuild.V0_11_0.home());
-
-        assertThat(problems(jar, Releases.connect("4.4.0"), DEBEZIUM))
-                .contains("internal/connector/recovery/ListReader needs org/apache/kafka/common/utils/ThreadUtils");
+    void aClassThatOnlyALaterKafkaHasIsFound() throws Exception {
+        assertThat(problems(ReleasedBuild.routerJar(TestHome.path()), Releases.connect("4.3.2"), DEBEZIUM))
+                .anyMatch(problem -> problem.contains(" needs org/apache/kafka/common/annotation/InterfaceAudience"));
     }
 
     @ParameterizedTest

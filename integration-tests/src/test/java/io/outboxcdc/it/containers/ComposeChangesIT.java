@@ -38,7 +38,7 @@ class ComposeChangesIT {
     @BeforeAll
     static void upgradeTheVolumesOfARelease() throws Exception {
         stack = new ComposeStack();
-        String release = "cd '" + ReleasedBuild.V0_11_0.home() + "'\n";
+        String release = "cd '" + ReleasedBuild.V0_12_0.home() + "'\n";
         stack.run(release + "docker compose build; docker compose up -d connector monitor");
         assertAllEventsArriveOnce();
         stack.run(release + "docker compose stop connect");
@@ -58,12 +58,6 @@ class ComposeChangesIT {
     void theEventsThatAReleaseDeliveredOrLeftInItsSlotArriveOnce() throws Exception {
         assertAllEventsArriveOnce();
         assertThat(stack.run("docker compose exec -T monitor outboxctl verify")).contains("Clean:");
-    }
-
-    @Test
-    void theReleasesSecondMaintenanceLoginIsDisabled() throws Exception {
-        assertThat(stack.sql("SELECT rolcanlogin FROM pg_roles WHERE rolname = 'outbox_upkeep_job'"))
-                .isEqualTo("f");
     }
 
     @ParameterizedTest

@@ -52,7 +52,7 @@ class LivePluginUpgradeIT {
         // The installer tells releases apart by their file names.
         Path former = Files.move(
                 folder.resolve(ReleasedBuild.routerJar(TestHome.path()).getFileName()),
-                folder.resolve("smt-outbox-router-0.11.0.jar"));
+                folder.resolve("smt-outbox-router-0.12.0.jar"));
         // As /opt/kafka often is. The worker then knows the new jar by two paths, one of them from the former jar's
         // link.
         Path linked = Files.createSymbolicLink(home.resolve("plugins"), plugins);

@@ -1,92 +1,76 @@
 package io.outboxcdc.it.guides;
 
-import io.outboxcdc.it.fixture.ConnectorVariant;
 import io.outboxcdc.it.fixture.DocumentedBlocks;
 import io.outboxcdc.it.fixture.ReleasedBuild;
 import io.outboxcdc.it.fixture.RequiresProgram;
 import io.outboxcdc.it.fixture.TestHome;
+import io.outboxcdc.pipeline.connect.file.ShippedConnector;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
-import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
-import java.util.List;
 import java.util.Map;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-/** An installation from the pages and programs of 0.11.0 keeps working with its own files after an upgrade. */
+/** An installation from the pages and programs of 0.12.0 keeps working with its own files after an upgrade. */
 @Tag("full")
-@RequiresProgram({"curl", "tar", "git", "mvn"})
+@RequiresProgram({"curl", "tar", "git", "mvn", "openssl"})
 class ReleasedPagesIT extends SharedServers {
 
-    private static final String README = "README.md";
-    private static final String PRODUCTION =
-            Path.of("docs", "how-to", "go-to-production.md").toString();
-    private static final String CONNECTOR_FILE = "connector-configs/minimal/outbox-connector.json";
-    private static final String MONITOR_FILE = "connector-configs/minimal/slot-monitor.properties";
-
-    private Path release;
+    private String readme;
 
     @Test
     void theReleasesFilesAndCommandsWorkWithTheCurrentPrograms() throws Exception {
-        release = ReleasedBuild.V0_11_0.home();
+        Path release = ReleasedBuild.V0_12_0.home();
+        readme = Files.readString(release.resolve("README.md"));
         startServers(Map.of());
         addIdleSlot();
-        String installPlugin = block(README, "install-plugin.sh").replaceFirst("mvn .*", "");
-        String deploy = block(PRODUCTION, "outboxctl deploy");
-        String[] services = block(PRODUCTION, "./slot-monitor").split(" > \\w+\\.log 2>&1 &\n", -1);
-        installTheRelease(installPlugin, deploy);
-        restartMonitor(services[0]);
+        String installPlugin = block("install-plugin.sh").replaceFirst("mvn .*", "");
+        String startMonitor = block("./slot-monitor").replace(" >> monitor.log 2>&1", "");
+        use(release);
+        terminal.type(installPlugin);
+        installTheService(release);
+        restartMonitor(startMonitor);
 
         use(TestHome.path());
         terminal.type("./outboxctl schema apply");
         terminal.type(installPlugin);
         restartWorker();
+        restartMonitor(startMonitor);
 
-        assertThat(terminal.type(deploy)).endsWith(DELIVERS);
-        restartMonitor(services[0]);
-        keep(terminal.service(services[1])).awaitOutput("outbox STREAMING");
+        terminal.type(block("schema apply"));
+        assertThat(terminal.type(block("outboxctl deploy"))).endsWith(DELIVERS);
+        monitor.awaitOutput("outbox: STREAMING");
         awaitMetric("outbox_slot_upkeep_rounds_total.*outcome=\"done\".*} [1-9].*");
-        assertThat(terminal.type(block(PRODUCTION, "outboxctl doctor")))
+        assertThat(terminal.type(block("outboxctl doctor")))
                 .contains("Errors: 0")
                 .doesNotContain("SCHEMA_VERSION");
         assertEveryEventArrivesInOrder();
     }
 
-    /** The worker and the connector get the settings of both pages at once, which saves a restart. */
-    private void installTheRelease(String installPlugin, String deploy) throws Exception {
-        use(release);
-        Files.createDirectories(folder.resolve(MONITOR_FILE).getParent());
-        Files.copy(release.resolve(MONITOR_FILE), folder.resolve(MONITOR_FILE));
-        terminal.type(installPlugin);
-        terminal.type(block(README, "schema apply"));
-        startWriting();
-        terminal.type(block(PRODUCTION, "database.password"));
-        terminal.configureWorker(blocks(PRODUCTION, "properties").get(0));
+    private void installTheService(Path release) throws Exception {
+        terminal.type(block("export JDBC_URL") + block("database.password"));
+        terminal.configureWorker(DocumentedBlocks.in(readme, "properties").get(0));
         restartWorker();
+        terminal.type(block("schema apply"));
+        startWriting();
 
-        Map<String, String> connector =
-                ConnectorVariant.settings(blocks(README, "json").get(0));
-        connector.put("database.port", String.valueOf(stack.postgres().port()));
-        for (String lines : blocks(PRODUCTION, "json")) {
-            connector.putAll(ConnectorVariant.settings(
-                    "{" + terminal.asTyped(lines).strip().replaceFirst(",$", "") + "}"));
-        }
-        Files.writeString(folder.resolve(CONNECTOR_FILE), ConnectorVariant.json(connector));
-        assertThat(terminal.type(deploy)).endsWith(DELIVERS);
-        terminal.type(block(PRODUCTION, "schema apply"));
+        Path file = folder.resolve(ShippedConnector.FILE);
+        Files.createDirectories(file.getParent());
+        Files.writeString(
+                file,
+                terminal.asTyped(Files.readString(release.resolve(ShippedConnector.FILE)))
+                        .replace("5432", String.valueOf(stack.postgres().port()))
+                        .replace("\"require\"", "\"disable\""));
+        assertThat(terminal.type(block("outboxctl deploy"))).endsWith(DELIVERS);
     }
 
-    private String block(String page, String command) throws IOException {
-        return blocks(page, "sh").stream()
+    private String block(String command) {
+        return DocumentedBlocks.in(readme, "sh").stream()
                 .filter(block -> block.contains(command))
                 .findFirst()
                 .orElseThrow();
-    }
-
-    private List<String> blocks(String page, String language) throws IOException {
-        return DocumentedBlocks.in(Files.readString(release.resolve(page)), language);
     }
 }

@@ -19,9 +19,9 @@ class RollingUpgradeIT extends ConsumerFixture {
     @Test
     @SuppressWarnings("try") // The consumers are only closed.
     void eachClientSkipsWhatTheOtherHasClaimed(@TempDir Path folder) throws Exception {
-        Path home = ReleasedBuild.V0_11_0.home();
+        Path home = ReleasedBuild.V0_12_0.home();
         List<Path> client =
-                List.of(home.resolve("outbox-client/target/classes"), home.resolve("core/outbox-sql/target/classes"));
+                List.of(home.resolve("outbox-client/target/classes"), home.resolve("outbox-sql/target/classes"));
 
         try (ConsumerProcess released =
                 ConsumerProcess.start(stack, name, name, folder.resolve("log"), Map.of("FAILURES", "0.1"), client)) {
@@ -38,9 +38,6 @@ class RollingUpgradeIT extends ConsumerFixture {
         }
 
         assertThat(stack.keysOutOfOrder(name)).isEmpty();
-        assertThat(stack.query("SELECT DISTINCT topics IS NULL FROM inbox WHERE consumer = '" + name + "'"))
-                .as("claims of both clients")
-                .containsExactlyInAnyOrder("t", "f");
     }
 
     /** Duplicates every earlier event, and adds the missing ones. */

@@ -29,7 +29,7 @@ class MySqlUpgradeIT {
     @EnumSource(Flavor.class)
     void theConnectorResumesAtTheReleasesOffset(Flavor flavor, @TempDir Path folder) throws Exception {
         assertResumes(
-                flavor, ReleasedBuild.V0_11_0.home(), "3.8.0.Final", System.getProperty("debezium.version"), folder);
+                flavor, ReleasedBuild.V0_12_0.home(), "3.8.0.Final", System.getProperty("debezium.version"), folder);
     }
 
     private static void assertResumes(

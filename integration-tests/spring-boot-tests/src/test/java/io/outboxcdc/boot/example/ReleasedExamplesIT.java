@@ -19,7 +19,7 @@ import java.util.zip.ZipFile;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-/** The documented installation, into a Maven repository without earlier releases, serves the current example and that of 0.11.0. */
+/** The documented installation, into a Maven repository without earlier releases, serves the current example and that of 0.12.0. */
 @Tag("full")
 class ReleasedExamplesIT {
 
@@ -71,7 +71,7 @@ class ReleasedExamplesIT {
     void theExampleOfTheLastReleasePassesItsTestsUnchanged(@TempDir Path example) throws Exception {
         assertPasses(
                 example,
-                "git -C \"$SOURCE\" archive 98388d74:examples/spring-boot-orders | tar -x; mvn verify -Doutbox.version="
+                "git -C \"$SOURCE\" archive af5c64dd:examples/spring-boot-orders | tar -x; mvn verify -Doutbox.version="
                         + VERSION);
     }
 

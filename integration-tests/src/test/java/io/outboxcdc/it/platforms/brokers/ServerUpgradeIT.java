@@ -25,7 +25,7 @@ class ServerUpgradeIT {
     void theEngineResumesAtTheReleasesOffset(@TempDir Path folder) throws Exception {
         try (ServerPipeline pipeline =
                 new ServerPipeline(folder, new RabbitBroker(folder), "-XX:TieredStopAtLevel=1")) {
-            pipeline.install(ReleasedBuild.V0_11_0.home());
+            pipeline.install(ReleasedBuild.V0_12_0.home());
             pipeline.write(1, 3, EVERY_THIRD_INVALID);
             pipeline.deliver();
 

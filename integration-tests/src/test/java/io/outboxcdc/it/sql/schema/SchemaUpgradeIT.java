@@ -78,6 +78,7 @@ public class SchemaUpgradeIT extends EachPostgresVersion {
         "0.9.0,command",
         "0.10.0,command",
         "0.11.0,command",
+        "0.12.0,command",
         "0.1.0,scripts",
         "0.3.0,scripts",
         "0.4.0,scripts",
@@ -87,7 +88,8 @@ public class SchemaUpgradeIT extends EachPostgresVersion {
         "0.8.0,scripts",
         "0.9.0,scripts",
         "0.10.0,scripts",
-        "0.11.0,scripts"
+        "0.11.0,scripts",
+        "0.12.0,scripts"
     })
     void anInstallationKeepsItsSettings(String release, String means) throws Exception {
         SqlScripts scripts =
@@ -175,7 +177,7 @@ public class SchemaUpgradeIT extends EachPostgresVersion {
     }
 
     @ParameterizedTest
-    @CsvSource({"0.3.0", "0.4.0", "0.5.0", "0.6.0", "0.7.0", "0.8.0", "0.9.0", "0.10.0", "0.11.0"})
+    @CsvSource({"0.3.0", "0.4.0", "0.5.0", "0.6.0", "0.7.0", "0.8.0", "0.9.0", "0.10.0", "0.11.0", "0.12.0"})
     void olderScriptsOverANewerInstallationAreNoticed(String release) throws Exception {
         database.apply();
 
