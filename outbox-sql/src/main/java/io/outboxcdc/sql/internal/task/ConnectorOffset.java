@@ -57,8 +57,9 @@ public record ConnectorOffset(Map<String, ?> values) {
         return timeline().filter(stored -> stored < serverTimeline).isPresent();
     }
 
+    /** Before 0.13.0, an offset inside a recovery list had a suffix here. */
     public Optional<String> systemId() {
-        return Optional.of(OffsetKey.SYSTEM_ID.text(values).replace(ListPosition.UNFINISHED, ""))
+        return Optional.of(OffsetKey.SYSTEM_ID.text(values).replace("+list", ""))
                 .filter(id -> !id.isEmpty());
     }
 

@@ -14,8 +14,7 @@ public final class LetterOrigin {
 
     /** Empty if the offset does not name its server, as under Debezium's connector class. */
     public static Optional<String> of(String database, Map<String, ?> offset) {
-        String system = OffsetKey.SYSTEM_ID.text(offset).replace(ListPosition.UNFINISHED, "");
-        return system.isEmpty() ? Optional.empty() : Optional.of(database + "@" + system);
+        return new ConnectorOffset(offset).systemId().map(system -> database + "@" + system);
     }
 
     /** The server's part of an offset. Empty if the login may not read it. */

@@ -13,9 +13,6 @@ import java.util.stream.Stream;
  */
 public record ListPosition(String id, long table, long published, long events, long gone) {
 
-    /** Makes a plugin that knows no lists reject the offset as another server's. It would otherwise skip the listed events. */
-    static final String UNFINISHED = "+list";
-
     /** Empty if the offset names no list. */
     public static Optional<ListPosition> of(Map<String, ?> offset) {
         return OffsetKey.LIST_ID.isIn(offset)
@@ -44,15 +41,11 @@ public record ListPosition(String id, long table, long published, long events, l
         return new ListPosition(id, table, published + rows, events, gone + goneRows);
     }
 
-    /** Adds this position to an offset that has a {@link OffsetKey#SYSTEM_ID}. */
     public void addTo(Map<String, Object> offset) {
         OffsetKey.LIST_ID.put(offset, id);
         OffsetKey.LIST_TABLE.put(offset, table);
         OffsetKey.LIST_PUBLISHED.put(offset, published);
         OffsetKey.LIST_EVENTS.put(offset, events);
         OffsetKey.LIST_GONE.put(offset, gone);
-        if (!isFinished()) {
-            offset.computeIfPresent(OffsetKey.SYSTEM_ID.key, (key, system) -> system + UNFINISHED);
-        }
     }
 }

@@ -78,7 +78,7 @@ public enum OffsetKey {
             "outbox_system_id",
             Type.TEXT,
             "0.3.0",
-            "The server's system identifier. Inside a recovery list it ends in `+list`, so that a plugin without lists fails instead of skipping events."),
+            "The server's system identifier. A stored one can end in `+list`, which is ignored."),
     TIMELINE("outbox_timeline", Type.NUMBER, "0.3.0", "The server's timeline. It is absent on a standby."),
     SLOT(
             "outbox_slot",

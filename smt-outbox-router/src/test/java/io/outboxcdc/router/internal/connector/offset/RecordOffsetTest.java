@@ -36,14 +36,14 @@ class RecordOffsetTest {
     }
 
     @Test
-    void aListedRowKeepsItsPlaceAndTheMarkOfAnUnfinishedList() {
+    void aListedRowKeepsItsPlaceInTheList() {
         ListPosition row = new ListPosition("list", 1, 2, 5, 1);
 
         RecordOffset offset = RecordOffset.stepped(
                 RecordOffset.labelled(RecordOffset.listed(POSITION, row), labels, WHOLE_LIST), 9, () -> 1);
 
         assertThat(ListPosition.of(offset)).contains(row);
-        assertThat(offset).containsEntry("outbox_system_id", "42+list");
+        assertThat(offset).containsEntry("outbox_system_id", "42");
     }
 
     @Test
