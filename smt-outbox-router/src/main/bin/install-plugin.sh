@@ -82,6 +82,9 @@ select_connector() {
   fi
   [ -f "$artifact.jar" ] || refuse "$artifact.jar is missing. Keep it beside this script."
   [ -w "$folder" ] || refuse "$folder is not writable. Run this as its owner."
+  # A running worker would look for its providers in the new jar, which has other ones.
+  [ -z "$(find "$folder" -type f -name 'smt-outbox-router-0.[1-7].*.jar')" ] ||
+    refuse "$folder has a plugin before 0.8.0. Stop the worker, delete that jar, and run this again."
   if [ -n "$(installed_jars "$folder")" ]; then
     ln -sf "$name.jar" "$folder/$name.link" ||
       refuse "cannot create a symbolic link in $folder. Stop the worker, delete the plugin's jar there, and run this again."
@@ -110,39 +113,24 @@ warn_if_private() {
     echo "Only its owner and group can read $1. Unless the worker runs as one of them, run chmod o+rx on it." >&2
 }
 
-# Prints a number that grows with each release that adds to the service files that Debezium reads; 0 if their classes differ.
-services_of() {
-  case ${1##*/} in
-    smt-outbox-router-0.[0-7].*) echo 0 ;;
-    smt-outbox-router-0.[89].* | smt-outbox-router-0.1[01].*) echo 1 ;;
-    smt-outbox-router-[0-9]*) echo 2 ;;
-    *) echo 0 ;;
-  esac
-}
-
-# At each reconnect, every Debezium connector of a running worker reopens the loaded jar by its path to read those service files.
+# At each reconnect, every Debezium connector of a running worker reopens the loaded jar by its path to read its service files.
 # So the path must remain, as a link. A starting worker resolves links first, and therefore finds only the new jar.
 retire_jar() {
   old=$1
   [ "$old" != "$folder/$name.jar" ] || return 0
   if [ -L "$old" ]; then
     case $(readlink "$old") in
-      smt-outbox-router*.jar | smt-outbox-router*.jar.class) ;;
+      smt-outbox-router*.jar | "$folder"/smt-outbox-router*.jar) ;;
       # The worker knows this jar by the link's target.
       *) rm -f "$old" ;;
     esac
     return 0
   fi
-  needed=$(services_of "$old")
-  if [ "${old%/*}" = "$folder" ] && [ "$needed" -gt 0 ] && [ "$(services_of "$name")" -ge "$needed" ]; then
-    ln -sf "$name.jar" "$old.part"
-  else
-    # The running worker needs the old content. Connect ignores a .class file beside jars; another suffix fails its scan.
-    cp -p "$old" "$old.class"
-    ln -sf "${old##*/}.class" "$old.part"
-  fi
+  # A relative link survives a move of the directory, but works only beside the new jar.
+  if [ "${old%/*}" = "$folder" ]; then target=$name.jar; else target=$folder/$name.jar; fi
+  ln -sf "$target" "$old.part"
   mv -f "$old.part" "$old"
-  echo "A running worker still needs $old. After the restart, and before you copy the directory, delete it$([ ! -f "$old.class" ] || echo " and ${old##*/}.class")."
+  echo "A running worker still needs $old. After the restart, and before you copy the directory, delete it."
 }
 
 add_jar() {
@@ -151,7 +139,6 @@ add_jar() {
   cp "$artifact.jar" "$folder/$name.part"
   chmod 644 "$folder/$name.part"
   mv -f "$folder/$name.part" "$folder/$name.jar"
-  rm -f "$folder/$name.jar.class"
   echo "Installed $name beside Debezium $(debezium_version "$1") in $folder."
   each_line retire_jar "$(installed_jars "$folder")"
   warn_if_private "$folder"
@@ -159,6 +146,7 @@ add_jar() {
 
 if [ $# -eq 2 ]; then
   case ${2##*/} in
+    smt-outbox-router-0.[1-9].* | smt-outbox-router-0.1[01].*) refuse "'$2' precedes 0.12.0. Stop the worker, and replace the jar by hand." ;;
     smt-outbox-router-*.jar) [ -f "$2" ] || refuse "'$2' does not exist." ;;
     *) refuse "'$2' is not named smt-outbox-router-VERSION.jar. Separate several plugin directories with commas." ;;
   esac
@@ -184,6 +172,4 @@ elif [ -z "$selected" ]; then
   refuse "$first has no Debezium connector that the plugin works with. Pass the worker's plugin.path."
 fi
 each_line add_jar "$selected"
-[ "$(services_of "$name")" -ge 2 ] ||
-  echo "$name lacks SecretFileProvider. A worker that names it will not start, so first replace it with Kafka's FileConfigProvider." >&2
 echo "Restart the worker to load it."

@@ -56,24 +56,19 @@ class InstallUnderWorkerIT {
     @ParameterizedTest
     @CsvSource({
         "0.8.0, current",
-        "0.7.0, current",
-        "0.1.0-SNAPSHOT, current",
+        "0.12.0, current",
         "current, current",
-        "current, 0.11.0",
-        "0.11.0, current 0.11.0",
-        "current, 0.8.0",
-        "current, 0.7.0",
-        "0.8.0, current 0.8.0",
-        "0.7.0, current 0.7.0",
-        "0.8.0, current 0.7.0 0.99.0",
-        "0.7.0, 0.8.0 current current"
+        "current, 0.12.0",
+        "0.12.0, current 0.12.0",
+        "0.8.0, current 0.12.0 0.99.0",
+        "0.8.0, 0.12.0 current current"
     })
     void theRunningReleaseSurvivesAndTheLastInstalledOneLoadsNext(String running, String installed) throws Exception {
         Path last = release(running);
         Files.copy(last, folder.resolve(last.getFileName()));
         try (URLClassLoader worker = startWorker(folder)) {
             List<String> loaded = providers(worker);
-            assertThat(loaded).hasSize(running.equals("current") ? 2 : 1);
+            assertThat(loaded).hasSize(running.equals("0.8.0") ? 1 : 2);
 
             for (String version : installed.split(" ", -1)) {
                 last = release(version);
@@ -85,6 +80,29 @@ class InstallUnderWorkerIT {
         Path jar = folder.resolve(last.getFileName());
         assertThat(PluginUtils.pluginUrls(folder)).containsExactly(folder.resolve(DEBEZIUM), jar);
         assertThat(jar).hasSameBinaryContentAs(last);
+    }
+
+    @ParameterizedTest
+    @CsvSource({"0.7.0, current", "0.1.0-SNAPSHOT, current", "current, 0.11.0", "current, 0.8.0"})
+    void aReleaseWithoutTheRunningOnesProvidersIsRefused(String running, String installed) throws Exception {
+        Path jar = Files.copy(release(running), folder.resolve(release(running).getFileName()));
+
+        install(1, folder.toString(), release(installed).toString());
+
+        assertThat(PluginUtils.pluginUrls(folder)).containsExactly(folder.resolve(DEBEZIUM), jar);
+    }
+
+    @Test
+    void aJarInASubdirectoryStaysReadableAcrossTwoInstallations() throws Exception {
+        Path former = release("0.12.0");
+        Files.copy(former, Files.createDirectory(folder.resolve("outbox")).resolve(former.getFileName()));
+        try (URLClassLoader worker = startWorker(folder)) {
+            install(0, folder.toString());
+            install(0, folder.toString());
+
+            assertThat(providers(worker)).containsExactly(SINCE_0_8_0, SINCE_0_12_0);
+        }
+        assertThat(PluginUtils.pluginUrls(folder)).containsExactly(folder.resolve(DEBEZIUM), folder.resolve(ROUTER));
     }
 
     /** A zip or {@code cp *.jar} follows the link that the script leaves for a running worker. */
@@ -118,7 +136,7 @@ class InstallUnderWorkerIT {
 
     @Test
     void aJarThatIsALinkToAnotherDirectoryIsUnlinked() throws Exception {
-        Path shared = release("0.7.0");
+        Path shared = release("0.8.0");
         Files.createSymbolicLink(folder.resolve(shared.getFileName()), shared);
         try (URLClassLoader worker = startWorker(folder)) {
             List<String> loaded = providers(worker);
@@ -139,7 +157,7 @@ class InstallUnderWorkerIT {
         }
     }
 
-    /** The current jar, or one with just the service file of another release. */
+    /** The current jar, or one with just the service files of another release. */
     private Path release(String version) throws IOException {
         if (version.equals("current")) {
             return Path.of("target", ROUTER);
@@ -147,7 +165,11 @@ class InstallUnderWorkerIT {
         Path jar = releases.resolve("smt-outbox-router-" + version + ".jar");
         try (JarOutputStream out = new JarOutputStream(Files.newOutputStream(jar))) {
             out.putNextEntry(new JarEntry(SERVICES));
-            out.write((version.matches("0\\.[1-7]\\..*") ? "ProviderOf" + version : SINCE_0_8_0).getBytes(UTF_8));
+            out.write(SINCE_0_8_0.getBytes(UTF_8));
+            if (Integer.parseInt(version.split("\\.", -1)[1]) >= 12) {
+                out.putNextEntry(new JarEntry(HEARTBEATS));
+                out.write(SINCE_0_12_0.getBytes(UTF_8));
+            }
         }
         return jar;
     }
