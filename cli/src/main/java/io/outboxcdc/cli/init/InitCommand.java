@@ -77,8 +77,8 @@ public final class InitCommand implements Callable<Integer> {
     @Option(
             names = "--compression",
             paramLabel = "CODEC",
-            description = "lz4 (default), gzip, snappy, zstd or none. KafkaJS needs gzip or none.")
-    private Compression compression = Compression.LZ4;
+            description = "gzip, lz4, snappy, zstd or none. Default: the worker's. KafkaJS needs gzip or none.")
+    private @Nullable Compression compression;
 
     @Option(
             names = "--exactly-once",
@@ -151,7 +151,7 @@ public final class InitCommand implements Callable<Integer> {
                 database(names),
                 broker,
                 format,
-                compression,
+                Optional.ofNullable(compression),
                 !exactlyOnce,
                 strictOrder,
                 Optional.ofNullable(shards));

@@ -27,7 +27,7 @@ record PipelineFiles(
         DatabaseSettings database,
         Broker broker,
         EventFormat format,
-        Compression compression,
+        Optional<Compression> compression,
         boolean atLeastOnce,
         boolean strictOrder,
         Optional<Integer> shardCount) {
@@ -98,8 +98,8 @@ record PipelineFiles(
         config.put(OutboxName.OPTION, names.name())
                 .put(
                         "table.include.list",
-                        names.outbox().schema() + "." + names.outbox().table())
-                .put("producer.override.compression.type", compression.toString());
+                        names.outbox().schema() + "." + names.outbox().table());
+        compression.ifPresent(codec -> config.put("producer.override.compression.type", codec.toString()));
         if (shard.isPartial()) {
             config.put("topic.prefix", shard.connector(names.name()))
                     .put("slot.name", shard.slot())

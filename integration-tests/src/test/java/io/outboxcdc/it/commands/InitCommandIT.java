@@ -169,14 +169,15 @@ public class InitCommandIT {
     }
 
     @ParameterizedTest
-    @CsvSource({"--format=json,lz4", "--compression=GZIP,gzip", "--compression=none,none", "--compression=zstd,zstd"})
-    void everyShardGetsTheCodec(String option, String codec, @TempDir Path folder) throws Exception {
+    @CsvSource({"--format=json,", "--compression=GZIP,gzip", "--compression=none,none", "--compression=zstd,zstd"})
+    void everyShardGetsACodecOnlyOnRequest(String option, String codec, @TempDir Path folder) throws Exception {
         assertThat(init(folder, "--name=billing", "--shards=2", option)).isZero();
 
         for (String file : List.of("connector-1-of-2.json", "connector-2-of-2.json")) {
             assertThat(ConnectorFile.parse(Files.readString(folder.resolve(file)))
-                            .settings())
-                    .containsEntry("producer.override.compression.type", codec);
+                            .settings()
+                            .get("producer.override.compression.type"))
+                    .isEqualTo(codec);
         }
     }
 
