@@ -30,6 +30,9 @@ final class Capabilities {
         CONTROL_FILE(
                 "pg_control_checkpoint() c, pg_control_recovery() r",
                 "the position of a restore is unknown, and late checkpoints go unnoticed"),
+        POSITION(
+                "(SELECT CASE WHEN NOT pg_is_in_recovery() THEN pg_current_wal_lsn() END) p",
+                "the WAL is not measured, and slots cannot be watched"),
         TIMELINE(
                 "pg_walfile_name(CASE WHEN NOT pg_is_in_recovery() THEN pg_current_wal_lsn() END)",
                 "a promotion is noticed late");
@@ -79,6 +82,14 @@ final class Capabilities {
     /** The SQL that reads a source, or its substitute. */
     String sql(Source source, String reading, String substitute) {
         return has(source) ? reading : substitute;
+    }
+
+    /** Calls a function for a WAL position. Aurora refuses those without logical replication, when there are no slots to compare. */
+    String position(String function) {
+        return sql(
+                Source.POSITION,
+                function,
+                "CASE current_setting('wal_level') WHEN 'logical' THEN " + function + " ELSE '0/0' END");
     }
 
     private boolean responds(Connection connection, Source source) throws SQLException {

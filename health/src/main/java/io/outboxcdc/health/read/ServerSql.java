@@ -16,14 +16,10 @@ final class ServerSql {
 
     static final int MIN_VERSION = 14;
 
-    /** The written and flushed ends of the WAL. On a standby, both are the replay position. */
-    private static final String HEADS = """
-            SELECT pg_is_in_recovery() AS in_recovery,
-                CASE WHEN pg_is_in_recovery() THEN pg_last_wal_replay_lsn() ELSE pg_current_wal_lsn() END AS head,
-                CASE WHEN pg_is_in_recovery() THEN pg_last_wal_replay_lsn() ELSE pg_current_wal_flush_lsn() END AS flushed
-            """;
+    /** An end of the WAL, by the function that a primary has for it. On a standby, it is the replay position. */
+    private static final String END = "CASE WHEN pg_is_in_recovery() THEN pg_last_wal_replay_lsn() ELSE %s END";
 
-    static final String HEAD = "SELECT h.head::text FROM (" + HEADS + ") h";
+    static final String HEAD = "SELECT " + END.formatted("pg_current_wal_lsn()") + "::text";
 
     /**
      * Begins a write transaction. A commit must not wait for a standby, because an unavailable standby may be the fault being
@@ -150,13 +146,14 @@ final class ServerSql {
                 SELECT h.in_recovery, h.head::text AS head, h.flushed::text AS flushed, pg_postmaster_start_time() AS started,
                     %s AS system_identifier, %s::text AS checkpoint, CASE WHEN h.in_recovery THEN %s ELSE %s END AS timeline,
                     coalesce(current_setting('synchronized_standby_slots', true), '') AS standby_slots
-                FROM (%s) h
+                FROM (SELECT pg_is_in_recovery() AS in_recovery, %s AS head, %s AS flushed) h
                 """.formatted(
                 server.sql(Source.IDENTIFIER, "(SELECT system_identifier::text FROM pg_control_system())", "''"),
                 server.sql(Source.CONTROL_FILE, "(SELECT checkpoint_lsn FROM pg_control_checkpoint())", "h.flushed"),
                 checkpointed,
                 server.sql(Source.TIMELINE, "('x' || left(pg_walfile_name(h.head), 8))::bit(32)::int", checkpointed),
-                HEADS);
+                END.formatted(server.position("pg_current_wal_lsn()")),
+                END.formatted(server.position("pg_current_wal_flush_lsn()")));
     }
 
     /** All slots but the monitor's own copies. Spill files are listed only for those in the parameter, because a concurrent drop fails the listing. */

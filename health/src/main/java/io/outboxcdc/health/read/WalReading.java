@@ -35,7 +35,7 @@ record WalReading(Wal wal, List<Holder> processes, Map<String, Double> slotAges)
                 SELECT count(*) AS ready, extract(epoch FROM now() - min(modification)) AS ready_age FROM %s f WHERE name LIKE '%%.ready'),
             written AS (
                 SELECT CASE WHEN pg_is_in_recovery() THEN greatest(pg_last_wal_receive_lsn(), pg_last_wal_replay_lsn())
-                    ELSE pg_current_wal_lsn() END AS head)
+                    ELSE %s END AS head)
             SELECT slots.*, archive.*, %s AS archiver_failing,
                 coalesce((SELECT sum(size) FROM files), (SELECT greatest(max(head - restart_lsn), 0) FROM pg_replication_slots)) AS bytes,
                 concat(current_setting('archive_command'), current_setting('archive_library', true)) = '' AS command_missing,
@@ -56,6 +56,7 @@ record WalReading(Wal wal, List<Holder> processes, Map<String, Double> slotAges)
         String sql = SQL.formatted(
                 server.sql(Source.WAL_FILES, "pg_ls_waldir()", NO_FILES),
                 server.sql(Source.ARCHIVE_FILES, "pg_ls_archive_statusdir()", NO_FILES),
+                server.position("pg_current_wal_lsn()"),
                 server.sql(
                         Source.ARCHIVER,
                         "(SELECT last_failed_time > coalesce(last_archived_time, '-infinity') FROM pg_stat_archiver)",

@@ -33,12 +33,12 @@ public record ClusterNode(
         List<String> unprotected,
         Optional<ReplicationSlot> slot) {
 
-    /** Reads the server's replication state. Only logical WAL senders have a database. */
+    /** Reads the server's replication state. Only logical WAL senders have a database. Neon's walproposer feeds its storage. */
     private static final String SQL = """
             WITH standby AS (
                 SELECT r.application_name AS name, s.catalog_xmin
                 FROM pg_stat_replication r JOIN pg_stat_activity a USING (pid) LEFT JOIN pg_replication_slots s ON s.active_pid = r.pid
-                WHERE a.datid IS NULL AND r.application_name !~ '^(pg_basebackup|pg_receivewal|barman_)')
+                WHERE a.datid IS NULL AND r.application_name !~ '^(pg_basebackup|pg_receivewal|barman_|walproposer$)')
             SELECT pg_postmaster_start_time() AS started, pg_is_in_recovery() AS in_recovery,
                 current_setting('synchronous_standby_names') AS standby_names,
                 current_setting('synchronous_commit') NOT IN ('off', 'local') AS commits_wait,
