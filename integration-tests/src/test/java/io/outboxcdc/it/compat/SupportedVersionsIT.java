@@ -17,6 +17,7 @@ import io.outboxcdc.it.fixture.Topics;
 import io.outboxcdc.it.fixture.WorkerMetrics;
 import io.outboxcdc.pipeline.connect.ConnectClient;
 import io.outboxcdc.pipeline.connect.ReportedState;
+import io.outboxcdc.router.SecretFileProvider;
 import io.outboxcdc.stack.OutboxPipeline;
 import io.outboxcdc.stack.StackOptions;
 import org.junit.jupiter.api.AfterAll;
@@ -31,6 +32,7 @@ import org.postgresql.PGConnection;
 import java.io.StringReader;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.nio.file.StandardOpenOption;
 import java.sql.Connection;
 import java.time.Duration;
 import java.util.List;
@@ -166,13 +168,13 @@ class SupportedVersionsIT {
         Releases.install(installation, connect, debezium);
         if (pipeline == null) {
             SharedPipeline.stopIdle();
-            pipeline = TestStacks.startWithoutConnector(StackOptions.of(home)
-                    .withWorkerSettings(Map.of(
-                            PROVIDER,
-                            SecuredPipeline.properties(DocumentedBlocks.of("README.md", "properties")
-                                            .get(0))
-                                    .getOrDefault(PROVIDER, ""))));
+            pipeline = TestStacks.startWithoutConnector(
+                    StackOptions.of(home).withWorkerSettings(Map.of(PROVIDER, documentedProvider(connect))));
         } else {
+            Files.writeString(
+                    pipeline.stack().workFolder().resolve("connect/worker.properties"),
+                    "\n" + PROVIDER + "=" + documentedProvider(connect) + "\n",
+                    StandardOpenOption.APPEND);
             pipeline.stack().connectProcess().start();
         }
         assertThat(ConnectCalls.plugins(connect()))
@@ -198,6 +200,14 @@ class SupportedVersionsIT {
         return connector;
     }
 
+    private static String documentedProvider(String connect) {
+        return connect.startsWith("3.7.")
+                ? SecretFileProvider.class.getName()
+                : SecuredPipeline.properties(
+                                DocumentedBlocks.of("README.md", "properties").get(0))
+                        .getOrDefault(PROVIDER, "");
+    }
+
     private void assertARejectedEventBecomesALetter() throws Exception {
         try (Topics topics = new Topics(pipeline.stack().bootstrapServers())) {
             ConvertedOutbox outbox = new ConvertedOutbox(pipeline.stack(), topics, name).withDeadLetters();
@@ -214,7 +224,7 @@ class SupportedVersionsIT {
         }
     }
 
-    /** An unresolved reference is no number, so validation shows whether the README's provider has read the file. */
+    /** An unresolved reference is no number, so validation shows whether the documented provider has read the file. */
     private void assertOnlyTheSecretsFolderIsRead(ConnectorVariant connector) throws Exception {
         Path secrets = pipeline.stack().workFolder().resolve("connect");
         Path inside = Files.writeString(secrets.resolve("inside"), "key=1000");

@@ -20,7 +20,7 @@ import static org.awaitility.Awaitility.await;
 
 /** Imitates the servers of managed services that have their own storage. */
 @Tag("ci")
-class ManagedServerIT extends WatchedDatabase {
+class AuroraAndNeonIT extends WatchedDatabase {
 
     @Test
     void theRelayIsWatchedOnAuroraWithoutLogicalReplication() throws Exception {
