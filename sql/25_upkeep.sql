@@ -1,9 +1,9 @@
 -- 25  Maintenance settings, slot checks, and retention for a plain outbox.
 -- PostgreSQL 14 to 18. May be applied again at any time.
 --
--- In both plain and partitioned outboxes, an event is removed only when it has expired *and* every slot in
--- outbox_slot exists, is not lost, and has confirmed past the event. A deleted row is still decoded from the WAL,
--- but if the slot is lost, events can be replayed only from the outbox.
+-- In both plain and partitioned outboxes, an event is removed only when it has expired, every slot in
+-- outbox_slot exists, is not lost, and has confirmed past the event, *and* the audit has compared it with Kafka.
+-- If a slot or a topic is lost, events can be replayed only from the outbox.
 --
 --   outbox_upkeep          one row of settings; change them with UPDATE at any time
 --   outbox_retention_mark  the transaction id up to which all slots have confirmed
@@ -14,11 +14,12 @@
 --   outbox_look_at_columns keeps rows that predate an upgrade or a column change, until the same scan
 --   outbox_keep_events     marks one slot in the same way, for gaps that the connector or the slot monitor detects
 --   outbox_slots_behind    explains why the slots have not confirmed a position; NULL if they have
+--   outbox_lacks_audit     explains why expired rows wait for an audit that is not running
 --   outbox_delete_old      deletes one batch of old rows from a plain outbox
 --
 -- The functions run with the owner's privileges. Only members of outbox_owner can call them, except that
--- outbox_cdc and outbox_monitor can call outbox_keep_events and outbox_keep_rows, and outbox_cdc can also call
--- outbox_keep_only_copy, outbox_letter_limit and outbox_release_rows.
+-- outbox_cdc and outbox_monitor can call outbox_keep_events and outbox_keep_rows, outbox_monitor also outbox_lacks_audit, and
+-- outbox_cdc can also call outbox_keep_only_copy, outbox_letter_limit and outbox_release_rows.
 --
 -- Functions that remove events set row_security = off, so that a policy causes an error instead of hiding rows.
 --
@@ -48,6 +49,28 @@ BEGIN
     END IF;
 END
 $upgrade$;
+
+DO $audit$
+DECLARE
+    is_audited boolean := false;
+BEGIN
+    IF EXISTS (SELECT FROM pg_attribute WHERE attrelid = 'public.outbox_upkeep'::regclass AND attname = 'require_audit') THEN
+        RETURN;
+    END IF;
+    ALTER TABLE public.outbox_upkeep ADD COLUMN require_audit boolean NOT NULL DEFAULT true;
+    -- Warn an existing pipeline whose retention this stops.
+    IF NOT EXISTS (SELECT FROM public.outbox_upkeep) OR NOT EXISTS (SELECT FROM public.outbox_slot) THEN
+        RETURN;
+    ELSIF to_regproc('public.outbox_audited') IS NOT NULL THEN
+        is_audited := (SELECT before_xid IS NOT NULL FROM public.outbox_audited());
+    END IF;
+    IF NOT is_audited THEN
+        RAISE WARNING 'retention now deletes only rows that were compared with Kafka, and no audit does that for public.outbox. '
+            'Run the monitor, or outboxctl maintain, with access to Connect and Kafka. To delete rows without that comparison: '
+            'UPDATE public.outbox_upkeep SET require_audit = false;';
+    END IF;
+END
+$audit$;
 
 CREATE TABLE IF NOT EXISTS public.outbox_retention_mark (
     only_row         boolean PRIMARY KEY DEFAULT true CHECK (only_row),
@@ -136,6 +159,8 @@ COMMENT ON COLUMN public.outbox_upkeep.audit_rows IS
     'How many records of dropped partitions, and of slot operations, are kept once they are older than the retention.';
 COMMENT ON COLUMN public.outbox_upkeep.large_row_bytes IS
     'Rows that are larger as JSON stay until the dead-letter topic was checked. NULL: no row waits for that check.';
+COMMENT ON COLUMN public.outbox_upkeep.require_audit IS
+    'false: while no audit runs, expired rows are deleted without a comparison with Kafka, even if their topic was lost.';
 COMMENT ON TABLE public.outbox_letter_scan IS 'How far dead letters were read into outbox_kept_row.';
 COMMENT ON TABLE public.outbox_kept_row IS 'Events with an unresolved dead letter. Retention keeps their rows.';
 COMMENT ON TABLE public.outbox_kept_copy IS 'Copies of kept rows whose dead letters are incomplete, for redrive --rebuild.';
@@ -288,18 +313,14 @@ $limit$;
 
 -- The audits of the registered slots, with their tables from 57_audit.sql, which is optional. A connector with several outboxes
 -- has one audit, which can be stored beside another outbox. Only the owner's tables are read, since querying another role's
--- object could run that role's code. An audit that only outboxctl maintain has run counts as abandoned after a day, because
--- that command may have been run once, by hand.
+-- object could run that role's code.
 CREATE OR REPLACE FUNCTION public.outbox_audits()
 RETURNS TABLE (pipeline text, checked_at timestamptz, marks regclass, events regclass)
 LANGUAGE plpgsql STABLE SET search_path = pg_catalog, pg_temp AS $audits$
 DECLARE
     states text;
 BEGIN
-    SELECT string_agg(format($$SELECT pipeline,
-            CASE WHEN obstacle = 'waiting for the next run of outboxctl maintain' AND checked_at < now() - interval '1 day'
-                THEN '-infinity' ELSE checked_at END AS checked_at,
-            %s::regclass AS marks, %s::regclass AS events FROM %s$$,
+    SELECT string_agg(format($$SELECT pipeline, checked_at, %s::regclass AS marks, %s::regclass AS events FROM %s$$,
         m.oid, e.oid, s.oid::regclass), ' UNION ALL ') INTO states
     FROM pg_class s
     JOIN pg_class m ON (m.relname, m.relnamespace, m.relowner) = ((left(s.relname, -5) || 'mark')::name, s.relnamespace, s.relowner)
@@ -379,8 +400,41 @@ BEGIN
 END
 $lacks$;
 
--- The last complete checkpoint of the slowest audit, after which rows must stay; NULLs without an audit. A monitor raises
--- an alert while its audit is stalled. An audit that no monitor runs is ignored once it has delayed retention by a week.
+-- Explains why expired rows wait for an audit that is not running; no row if none do. An audit counts as running if it has a
+-- checkpoint and has run in the last 25 hours, which allows for a daily job.
+CREATE OR REPLACE FUNCTION public.outbox_lacks_audit() RETURNS TABLE (cause text, fix text)
+LANGUAGE plpgsql STABLE SECURITY DEFINER SET search_path = pg_catalog, pg_temp AS $lacks$
+DECLARE
+    expiry constant timestamptz := (SELECT now() - retention FROM public.outbox_upkeep WHERE require_audit);
+    unaudited text[] := ARRAY(SELECT DISTINCT regexp_replace(slot_name, '_[0-9]+_of_[0-9]+$', '') FROM public.outbox_slot ORDER BY 1);
+    audit record;
+    has_checkpoint boolean;
+    has_expired boolean;
+BEGIN
+    FOR audit IN SELECT * FROM public.outbox_audits() WHERE checked_at > now() - interval '25 hours' LOOP
+        EXECUTE format('SELECT EXISTS (SELECT FROM %s WHERE pipeline = $1 AND complete AND xmin = written_xid)', audit.marks)
+        INTO has_checkpoint USING audit.pipeline;
+        IF has_checkpoint THEN
+            unaudited := array_remove(unaudited, audit.pipeline);
+        END IF;
+    END LOOP;
+    IF expiry IS NULL OR unaudited = '{}' THEN
+        RETURN;
+    END IF;
+    IF EXISTS (SELECT FROM pg_class WHERE oid = 'public.outbox'::regclass AND relkind = 'r') THEN
+        has_expired := (SELECT min(created_at) < expiry FROM public.outbox);
+    ELSIF to_regclass('public.outbox_partition') IS NOT NULL THEN
+        has_expired := EXISTS (SELECT FROM public.outbox_partition WHERE dropped_at IS NULL AND range_to <= expiry);
+    END IF;
+    RETURN QUERY SELECT format('no audit compares the events of slot %s with Kafka', array_to_string(unaudited, ', ')),
+        format('Run the monitor, or outboxctl maintain, with access to Connect and Kafka. To delete rows without that comparison: '
+            'UPDATE %s SET require_audit = false;', 'public.outbox_upkeep'::regclass)
+    WHERE has_expired;
+END
+$lacks$;
+
+-- The last complete checkpoint of the slowest running audit, after which rows must stay; NULLs if there is none. While a
+-- required audit is not running, the checkpoint precedes all rows. A monitor raises an alert while its audit is stalled.
 -- "released" is a query for the ids of earlier rows that were held and have not been compared since.
 -- Call it before outbox_slots_behind, which then sees the findings that were stored with the checkpoint.
 CREATE OR REPLACE FUNCTION public.outbox_audited(OUT before_xid bigint, OUT taken_at timestamptz, OUT reason text, OUT released text)
@@ -390,9 +444,12 @@ DECLARE
     latest record;
 BEGIN
     released := 'SELECT NULL::text AS event_id WHERE false';
-    FOR audit IN
-        SELECT * FROM public.outbox_audits() WHERE checked_at > now() - interval '7 days' - (SELECT retention FROM public.outbox_upkeep)
-    LOOP
+    reason := (SELECT cause || '. ' || fix FROM public.outbox_lacks_audit());
+    IF reason IS NOT NULL THEN
+        before_xid := 0;
+        taken_at := '-infinity';
+    END IF;
+    FOR audit IN SELECT * FROM public.outbox_audits() WHERE checked_at > now() - interval '25 hours' LOOP
         EXECUTE format('SELECT before_xid, taken_at FROM %s WHERE pipeline = $1 AND complete AND xmin = written_xid
             ORDER BY 1 DESC LIMIT 1', audit.marks) INTO latest USING audit.pipeline;
         CONTINUE WHEN latest.before_xid IS NULL;
@@ -544,7 +601,8 @@ BEGIN
     kept_because := coalesce(
         (SELECT 'the polling relay publishes the outbox, and deletes published rows itself' FROM pg_attribute
          WHERE attrelid = 'public.outbox'::regclass AND attname = 'published_at' AND NOT atthasdef),
-        public.outbox_slots_behind(NULL));
+        public.outbox_slots_behind(NULL),
+        CASE WHEN audited.before_xid = 0 THEN audited.reason END);
     IF kept_because IS NOT NULL THEN
         RETURN;
     END IF;
@@ -600,7 +658,7 @@ CALL public.outbox_adopt(ARRAY['public.outbox_upkeep', 'public.outbox_retention_
     'public.outbox_release_rows(text[], text)', 'public.outbox_keep_only_copy(text)',
     'public.outbox_kept_query()', 'public.outbox_kept_reason()', 'public.outbox_note_large_rows(regclass, tid[])',
     'public.outbox_look_at_columns()', 'public.outbox_altered_rows()', 'public.outbox_lacks_events(name)', 'public.outbox_audited()',
-    'public.outbox_audits()', 'public.outbox_upkeep_begins()', 'public.outbox_try_read(text)', 'public.outbox_look_at_slots()',
+    'public.outbox_lacks_audit()', 'public.outbox_audits()', 'public.outbox_upkeep_begins()', 'public.outbox_try_read(text)', 'public.outbox_look_at_slots()',
     'public.outbox_slots_behind(pg_lsn)', 'public.outbox_delete_old()', 'public.outbox_keep_events(name, pg_lsn, pg_lsn)']);
 
 REVOKE ALL ON FUNCTION public.outbox_upkeep_begins(), public.outbox_look_at_slots(), public.outbox_slots_behind(pg_lsn),
@@ -609,12 +667,13 @@ GRANT EXECUTE ON FUNCTION public.outbox_keep_events(name, pg_lsn, pg_lsn) TO out
 REVOKE ALL ON FUNCTION public.outbox_keep_rows(text[]), public.outbox_kept_query(), public.outbox_kept_reason(),
     public.outbox_note_large_rows(regclass, tid[]) FROM PUBLIC;
 REVOKE ALL ON FUNCTION public.outbox_letter_limit(int), public.outbox_look_at_columns(), public.outbox_altered_rows() FROM PUBLIC;
-REVOKE ALL ON FUNCTION public.outbox_audits(), public.outbox_lacks_events(name), public.outbox_audited() FROM PUBLIC;
+REVOKE ALL ON FUNCTION public.outbox_audits(), public.outbox_lacks_events(name), public.outbox_lacks_audit(), public.outbox_audited() FROM PUBLIC;
 REVOKE ALL ON FUNCTION public.outbox_release_rows(text[], text), public.outbox_keep_only_copy(text) FROM PUBLIC;
 GRANT EXECUTE ON FUNCTION public.outbox_keep_only_copy(text) TO outbox_cdc;
 GRANT EXECUTE ON FUNCTION public.outbox_letter_limit(int), public.outbox_release_rows(text[], text) TO outbox_cdc;
 GRANT SELECT ON public.outbox_kept_row TO outbox_cdc;
 GRANT EXECUTE ON FUNCTION public.outbox_keep_rows(text[]) TO outbox_cdc, outbox_monitor;
+GRANT EXECUTE ON FUNCTION public.outbox_lacks_audit() TO outbox_monitor;
 GRANT SELECT ON public.outbox_upkeep, public.outbox_kept_row TO outbox_monitor;
 
 -- Record the columns now instead of at the next maintenance run, so that rows written after an upgrade expire normally.

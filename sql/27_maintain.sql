@@ -3,7 +3,8 @@
 --   CALL public.outbox_maintain()
 --
 -- creates upcoming partitions, deletes expired rows of a plain outbox, seals at most one partition, and drops those
--- that no slot needs. Each step commits, so call it outside a transaction.
+-- that no slot needs. Each step commits, so call it outside a transaction. It removes only the rows that
+-- the audit has compared with Kafka, unless outbox_upkeep.require_audit is false.
 --
 -- Detaching a partition needs a lock that blocks writers. The procedure waits at most lock_timeout_ms for it, and tries
 -- ten times with backoff. If it never gets the lock, run outboxctl maintain, which detaches concurrently.
@@ -24,6 +25,7 @@ DECLARE
     batch int := 0;
     again boolean;
     candidate name;
+    unaudited text;
 BEGIN
     BEGIN
         PERFORM public.outbox_upkeep_begins();
@@ -69,6 +71,10 @@ BEGIN
                 WHEN 'detach' THEN 'drop' END;
         END IF;
     END LOOP;
+    unaudited := (SELECT pg_catalog.concat_ws('. ', cause, fix) FROM public.outbox_lacks_audit());
+    IF unaudited IS NOT NULL THEN
+        RAISE WARNING 'expired rows are kept, because %', unaudited;
+    END IF;
 END
 $maintain$;
 

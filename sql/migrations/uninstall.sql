@@ -38,7 +38,7 @@ DECLARE
         'public.outbox_make_partitions', 'public.outbox_close_partition', 'public.outbox_detach_partition',
         'public.outbox_reduce_partition', 'public.outbox_drop_partitions', 'public.outbox_note_kept', 'public.outbox_maintain',
         'public.outbox_recovery_open', 'public.outbox_recovery_rows', 'public.outbox_recovery_end',
-        'public.outbox_publication_changed',
+        'public.outbox_publication_changed', 'public.outbox_lacks_audit',
         'public.outbox_guard_publication', 'public.outbox_emit', 'public.outbox_shard_of', 'public.outbox_wake_relays',
         'public.outbox_number_at_commit'];
     events constant regclass := to_regclass('public.outbox');

@@ -39,7 +39,7 @@ import java.util.Set;
         name = "maintain",
         description = {
             "Creates upcoming partitions and deletes expired events that every slot has confirmed. Run it every minute.",
-            "Prints each change, and the reason for anything that was kept. With access to Connect and Kafka, it deletes only rows that it or the monitor has compared with Kafka."
+            "Prints each change, and the reason for anything that was kept. It deletes only rows that it or the monitor has compared with Kafka, which needs access to Connect and Kafka."
         })
 public final class MaintainCommand extends PipelineCommand {
 

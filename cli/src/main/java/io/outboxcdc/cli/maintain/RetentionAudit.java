@@ -23,8 +23,7 @@ import java.util.stream.Collectors;
 /** Runs one round of the audit before retention, which then deletes only the rows that the audit has compared. */
 record RetentionAudit(DatabaseAddress database, KafkaArguments kafka, Consumer<String> warning) {
 
-    private static final String UNAUDITED = "expired rows are deleted without a comparison with Kafka: ";
-    private static final String KEPT = "expired rows are kept, because they cannot be compared with Kafka: ";
+    private static final String NOT_COMPARED = "cannot compare the outbox with Kafka: ";
 
     /**
      * Returns the outboxes whose retention must wait for a later run.
@@ -37,13 +36,13 @@ record RetentionAudit(DatabaseAddress database, KafkaArguments kafka, Consumer<S
             return Set.of();
         }
         if (connector.isEmpty()) {
-            warning.accept(isExpected ? KEPT + "the connector was not read." : UNAUDITED + "pass --connect-url.");
+            warning.accept(NOT_COMPARED + (isExpected ? "the connector was not read." : "pass --connect-url."));
             return isExpected ? Set.copyOf(outboxes) : Set.of();
         }
         Pipeline pipeline = connector.get();
         Set<TableName> audited = outboxes.stream().filter(pipeline::isOutbox).collect(Collectors.toSet());
         if (pipeline.slot().isEmpty()) {
-            warning.accept(UNAUDITED + "a config provider supplies slot.name.");
+            warning.accept(NOT_COMPARED + "a config provider supplies slot.name.");
             return Set.of();
         }
         return audited.isEmpty() || mayDelete(pipeline, pipeline.slot().get()) ? Set.of() : audited;
@@ -60,10 +59,9 @@ record RetentionAudit(DatabaseAddress database, KafkaArguments kafka, Consumer<S
             return true;
         } catch (SQLException | RuntimeException e) {
             // A failure must not stop maintenance, because writers need new partitions.
-            boolean impossible = Audit.isImpossible(e);
-            warning.accept((impossible ? UNAUDITED : KEPT)
+            warning.accept(NOT_COMPARED
                     + (e instanceof KafkaException cause ? KafkaClients.failure(client, cause) : Audit.describe(e)));
-            return impossible;
+            return Audit.isImpossible(e);
         }
     }
 }

@@ -125,8 +125,8 @@ public final class Audit {
     }
 
     /**
-     * Whether a round failed because this login cannot audit this pipeline at all. Retention then relies on the slots and on any
-     * earlier checkpoint. After any other failure, it waits for a round that succeeds.
+     * Whether a round failed because this login cannot audit this pipeline at all. Retention then follows any earlier checkpoint,
+     * or {@code outbox_upkeep.require_audit}. After any other failure, it waits for a round that succeeds.
      */
     public static boolean isImpossible(Throwable failure) {
         return failure instanceof CannotAuditException

@@ -28,7 +28,7 @@ import java.util.stream.Collectors;
 
 import static io.outboxcdc.sql.internal.task.store.SupportingTable.AUDIT_MARK;
 
-/** Stores an audit's first checkpoint. From then on, retention waits for the audit. */
+/** Stores an audit's first checkpoint. */
 record AuditStart(AuditStore store, AuditScope scope, TopicLog log) {
 
     /** The first transaction after a table's creation. Unlike its row in {@code pg_class}, its type is rarely rewritten. */

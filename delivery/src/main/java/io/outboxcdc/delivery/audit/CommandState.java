@@ -79,7 +79,7 @@ record CommandState(AuditStore store, boolean monitored) {
                 store.pipeline()));
     }
 
-    /** No further run may ever follow, so nothing must wait for one, or report that the audit has stalled. */
+    /** No further run may ever follow, so nothing must report that the audit has stalled. */
     void end() throws SQLException {
         if (!monitored && !store.connection().isClosed()) {
             store.setObstacle(AuditFacts.LEFT_TO_COMMAND);

@@ -80,6 +80,7 @@ class PartitionMoveUnderLoadIT {
     }
 
     private static void whatItWasGoesByTheCommandLine(SharedPipeline pipeline, OutboxTable outbox) throws Exception {
+        outbox.execute("UPDATE outbox_upkeep SET require_audit = false");
         outbox.execute("UPDATE outbox_partition SET range_to = now() - interval '30 days'"
                 + " WHERE partition_name = 'outbox_unpartitioned'");
         String url = pipeline.stack().postgres().jdbcUrlWithoutPassword();

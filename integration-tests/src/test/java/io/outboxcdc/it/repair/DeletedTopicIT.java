@@ -2,6 +2,7 @@ package io.outboxcdc.it.repair;
 
 import io.outboxcdc.it.fixture.DiscoveredPipelines;
 import io.outboxcdc.it.fixture.OnSharedPipeline;
+import io.outboxcdc.it.fixture.Outboxctl;
 import io.outboxcdc.it.fixture.RepairPipeline;
 import io.outboxcdc.it.fixture.RepairPipeline.Layout;
 import io.outboxcdc.it.fixture.TestStacks;
@@ -37,6 +38,12 @@ class DeletedTopicIT extends OnSharedPipeline {
         try (RepairPipeline own = new RepairPipeline(pipeline.stack(), "command", Layout.SHIPPED, Map.of())) {
             List<String> ids = deliverAndDeleteTheTopic(own);
 
+            for (int run = 0; run < 3; run++) {
+                Outboxctl.run(Map.of("JDBC_URL", own.address.jdbcUrl()), "maintain")
+                        .expect(0);
+                own.execute("CALL outbox_maintain()");
+                own.awaitConfirmed(own.shards.get(0));
+            }
             for (int run = 0; run < 3; run++) {
                 own.run("maintain").expect(0);
                 own.awaitConfirmed(own.shards.get(0));
@@ -78,6 +85,7 @@ class DeletedTopicIT extends OnSharedPipeline {
     }
 
     private static List<String> deliverAndDeleteTheTopic(RepairPipeline own) throws Exception {
+        own.execute("UPDATE outbox_upkeep SET require_audit = DEFAULT");
         List<String> ids = Sql.texts(own.database, INSERT);
         own.awaitConfirmed(own.shards.get(0));
         try (Admin admin = kafka().admin()) {

@@ -6,7 +6,9 @@ import io.outboxcdc.client.upkeep.UpkeepStep;
 import io.outboxcdc.health.metric.MaintenanceCounts;
 import io.outboxcdc.monitor.config.Configuration;
 import io.outboxcdc.monitor.config.Configuration.UpkeepTarget;
+import io.outboxcdc.pipeline.check.finding.Finding;
 import io.outboxcdc.pipeline.postgres.Sql;
+import io.outboxcdc.pipeline.postgres.table.RetentionCheck;
 import io.outboxcdc.service.Daemons;
 import io.outboxcdc.sql.TableName;
 import org.postgresql.ds.PGSimpleDataSource;
@@ -17,6 +19,7 @@ import java.sql.Connection;
 import java.sql.SQLException;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.Executors;
 import java.util.concurrent.ScheduledExecutorService;
@@ -88,8 +91,11 @@ public final class UpkeepSchedule implements AutoCloseable {
 
     private void round(UpkeepTarget target) {
         try {
-            outboxes(target);
-            inbox(target);
+            try {
+                outboxes(target);
+            } finally {
+                inbox(target);
+            }
             counts.computeIfPresent(target.database(), (name, before) -> before.afterDone());
         } catch (SQLException | RuntimeException e) {
             // Catch everything, because a scheduled task that throws is never run again.
@@ -137,6 +143,12 @@ public final class UpkeepSchedule implements AutoCloseable {
                 } else {
                     LOG.info("The {}: {}", target, step);
                 }
+            }
+            // This counts as a failure, because nothing else would alert while the outbox grows.
+            Optional<Finding> unaudited = new RetentionCheck(connection, table).missingAudit();
+            if (unaudited.isPresent()) {
+                throw new SQLException(
+                        unaudited.get().problem() + ". " + unaudited.get().fix());
             }
         }
     }

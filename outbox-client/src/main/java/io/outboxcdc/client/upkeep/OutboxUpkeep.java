@@ -17,8 +17,8 @@ import java.util.List;
  * Maintains the partitions and retention of an outbox. Run it about once a minute. A concurrent run does nothing and
  * reports that.
  *
- * <p>It cannot read Kafka, so it deletes the expired rows that the slots have confirmed. It waits for a comparison with Kafka only
- * while a monitor audits the pipeline.
+ * <p>It cannot read Kafka, and deletes only the expired rows that the monitor's audit has found there. Without an audit it deletes
+ * nothing, unless {@code outbox_upkeep.require_audit} is false.
  *
  * <p>It blocks writers only if the outbox has a DEFAULT partition. Detaching then delays them for at most {@code
  * outbox_upkeep.lock_timeout_ms}.

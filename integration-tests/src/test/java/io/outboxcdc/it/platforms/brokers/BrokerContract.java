@@ -106,7 +106,7 @@ abstract class BrokerContract {
     private void retentionKeepsTheRowsOfDeadLetters() throws Exception {
         pipeline.sql("UPDATE outbox SET created_at = now() - interval '7 days 1 hour'");
         // The second round no longer protects rows by their size.
-        for (String setting : List.of("SELECT 1", block("Monitoring and retention", "sql"))) {
+        for (String setting : block("Monitoring and retention", "sql").lines().toList()) {
             pipeline.sql(setting);
             pipeline.engine.awaitUntil(() -> {
                 pipeline.outboxctl(0, "maintain --table \"Shop\".outbox");

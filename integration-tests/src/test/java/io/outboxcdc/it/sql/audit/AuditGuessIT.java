@@ -227,6 +227,7 @@ class AuditGuessIT extends AuditedDatabase {
     @Tag("smoke")
     void anUnverifiedRowOutlivesItsPartitionUntilItsEventArrives() throws Exception {
         Upkeep upkeep = Upkeep.of(database, "day");
+        database.run(Upkeep.WITH_AUDIT);
         String partition = upkeep.pastPartition(30);
         audit = newAudit(Audit.SMALL_TABLE_BYTES);
         round();

@@ -2,7 +2,10 @@ package io.outboxcdc.it.sql.audit;
 
 import io.outboxcdc.delivery.audit.Audit;
 import io.outboxcdc.it.sql.fixture.AuditedDatabase;
+import io.outboxcdc.it.sql.fixture.TestDatabase;
 import io.outboxcdc.it.sql.fixture.Upkeep;
+import io.outboxcdc.it.sql.schema.SchemaUpgradeIT;
+import io.outboxcdc.pipeline.model.Pipeline;
 import io.outboxcdc.pipeline.postgres.Sql;
 import io.outboxcdc.sql.PipelineNames;
 import io.outboxcdc.sql.SqlScripts;
@@ -12,20 +15,23 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
+import java.nio.file.Files;
+import java.sql.Connection;
 import java.sql.SQLException;
+import java.sql.Statement;
 import java.time.Duration;
 import java.util.List;
 
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
-/** Retention must not remove a row before the audit has compared it, nor wait for an abandoned audit. */
+/** Retention must not remove a row before the audit has compared it, unless the operator has stated otherwise. */
 @Tag("ci")
 class AuditRetentionIT extends AuditedDatabase {
 
     @Test
     @Tag("smoke")
-    void expiredRowsStayUntilTheyAreComparedOrSkippedOrTheAuditIsAbandoned() throws Exception {
+    void expiredRowsStayUntilTheyAreComparedOrSkipped() throws Exception {
         start();
         assertANewRowIsKept();
         settle();
@@ -33,13 +39,82 @@ class AuditRetentionIT extends AuditedDatabase {
 
         String reason = assertANewRowIsKept();
         database.run(reason.substring(reason.indexOf("DELETE")));
-        assertAllAreDeleted();
-
         round();
-        database.run("UPDATE outbox_audit_state SET checked_at = now() - interval '13 days'");
+        awaitAllDeleted();
+    }
+
+    @ParameterizedTest
+    @ValueSource(strings = {"none", "day"})
+    void withoutAnAuditRowsStayUntilTheOperatorStatesOtherwise(String layout) throws Exception {
+        database.install(SqlScripts.bundled().with("outbox.partition_by", layout.replace("moved", "none")));
+        String table = layout.equals("day") ? new Upkeep(database).pastPartition(30) : "outbox";
+        List<String> ids = database.query(insert("order", 2, "now() - interval '30 days'"));
+        if (layout.equals("moved")) {
+            table = moveToPartitionsLongAgo();
+        }
+
+        maintain();
+
+        assertThat(database.query("SELECT id FROM " + table)).hasSameElementsAs(ids);
+        obeyTheWarning();
+        awaitRemoved(table);
+    }
+
+    @Test
+    void anAbandonedAuditCountsAsNone() throws Exception {
+        start();
+        List<String> ids = database.query(insert("order", 2, "now() - interval '30 days'"));
+        database.run("UPDATE outbox_audit_state SET checked_at = now() - interval '1 year'");
+
+        maintain();
+
+        assertThat(database.query("SELECT id FROM outbox")).hasSameElementsAs(ids);
+        obeyTheWarning();
+        awaitRemoved("outbox");
+    }
+
+    @Test
+    void aRunningAuditIsAwaitedEvenIfNoneIsRequired() throws Exception {
+        start();
+        database.run("UPDATE outbox_upkeep SET require_audit = false");
+
         assertANewRowIsKept();
-        database.run("UPDATE outbox_audit_state SET checked_at = now() - interval '15 days'");
-        assertAllAreDeleted();
+    }
+
+    @Test
+    void everyRegisteredPipelineNeedsAnAudit() throws Exception {
+        start();
+        database.install(SqlScripts.bundled().with("outbox.slot_name", "second"));
+        List<String> ids = database.query(insert("order", 2, "now() - interval '30 days'"));
+        kafka.publish(ORDERS, ids);
+        settle();
+
+        maintain();
+
+        assertThat(database.query("SELECT id FROM outbox")).hasSameElementsAs(ids);
+        assertThat(deleteOld()).contains("second", "require_audit");
+    }
+
+    @ParameterizedTest
+    @ValueSource(strings = {"none", "day"})
+    void nothingIsReportedBeforeARowExpires(String partitionBy) throws Exception {
+        String notices = database.install(SqlScripts.bundled().with("outbox.partition_by", partitionBy));
+        write("order", 1);
+
+        assertThat(notices + database.install(SqlScripts.bundled()) + maintenanceWarning())
+                .doesNotContain("require_audit");
+    }
+
+    @ParameterizedTest
+    @ValueSource(booleans = {false, true})
+    void anUpgradeWarnsOnlyWithoutAnAudit(boolean audited) throws Exception {
+        database.install(SchemaUpgradeIT.released("0.11.0"));
+        if (audited) {
+            newAudit(Audit.SMALL_TABLE_BYTES).round(Pipeline.of(connector), () -> kafka);
+        }
+
+        assertThat(database.install(SqlScripts.bundled()).contains("require_audit"))
+                .isNotEqualTo(audited);
     }
 
     @Test
@@ -67,6 +142,7 @@ class AuditRetentionIT extends AuditedDatabase {
     @ValueSource(strings = {"read committed", "repeatable read"})
     void aRowBackdatedIntoAnExpiredPartitionKeepsItAttached(String isolation) throws Exception {
         Upkeep upkeep = Upkeep.of(database, "day");
+        database.run(Upkeep.WITH_AUDIT);
         upkeep.pastPartition(30);
         audit = newAudit(Audit.SMALL_TABLE_BYTES);
         settle();
@@ -132,6 +208,7 @@ class AuditRetentionIT extends AuditedDatabase {
     @ValueSource(strings = {"none", "day"})
     void aRowThatExpiredWhileItWasHeldStaysUntilItsReleaseIsCompared(String partitionBy) throws Exception {
         Upkeep upkeep = Upkeep.of(database, partitionBy);
+        database.run(Upkeep.WITH_AUDIT);
         String table = partitionBy.equals("day") ? upkeep.pastPartition(30) : "outbox";
         // The topic's retention is shorter than the hold.
         kafka.publish(ORDERS, List.of("expired"));
@@ -166,6 +243,38 @@ class AuditRetentionIT extends AuditedDatabase {
             confirm("%");
             database.run("CALL outbox_maintain()");
         }
+    }
+
+    /** What pg_cron's session leaves in the server's log. */
+    private String maintenanceWarning() throws SQLException {
+        try (Connection connection = database.connect();
+                Statement call = connection.createStatement()) {
+            call.execute("CALL outbox_maintain()");
+            return String.valueOf(call.getWarnings());
+        }
+    }
+
+    private void obeyTheWarning() throws SQLException {
+        String warning = maintenanceWarning();
+        assertThat(warning).contains("require_audit");
+        database.run(warning.substring(warning.indexOf("UPDATE")));
+    }
+
+    private String moveToPartitionsLongAgo() throws Exception {
+        for (String step : List.of("1_prepare", "2_swap")) {
+            database.run(
+                    Files.readString(TestDatabase.SCRIPTS.resolve("migrations/outbox_to_partitions_" + step + ".sql")));
+        }
+        database.run("UPDATE outbox_partition SET range_to = now() - interval '20 days' WHERE sealed_at IS NOT NULL");
+        return "outbox_unpartitioned";
+    }
+
+    private void awaitRemoved(String table) {
+        await().pollInSameThread().pollInterval(Duration.ofMillis(1)).until(() -> {
+            maintain();
+            return !new Upkeep(database).exists(table)
+                    || database.query("SELECT id FROM " + table).isEmpty();
+        });
     }
 
     private void addOutboxThatSortsFirst() throws SQLException {

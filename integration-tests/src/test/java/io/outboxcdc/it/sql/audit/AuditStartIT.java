@@ -111,18 +111,18 @@ class AuditStartIT extends AuditedDatabase {
 
         assertThat(facts().progress()).isEmpty();
         assertThat(stage().detail()).contains("kafka-acls.sh", ORDERS);
-        awaitEmpty(this::runSqlAlone);
+        assertDeletedOnlyAfterOptingOut();
     }
 
     @Test
-    void oneRunByHandNeitherStallsTheAuditNorStopsOtherJobs() throws Exception {
+    void oneRunByHandNeitherStallsTheAuditNorStopsJobsThatRequireNone() throws Exception {
         install("none");
         expiredRows("order", 2);
         commandRound();
         database.run("UPDATE outbox_audit_state SET checked_at = now() - interval '25 hours'");
 
         assertThat(facts().isStalled()).isFalse();
-        awaitEmpty(this::runSqlAlone);
+        assertDeletedOnlyAfterOptingOut();
     }
 
     @Test
@@ -142,6 +142,7 @@ class AuditStartIT extends AuditedDatabase {
 
     private void install(String partitionBy) throws SQLException {
         Upkeep upkeep = Upkeep.of(database, partitionBy);
+        database.run(Upkeep.WITH_AUDIT);
         if (partitionBy.equals("day")) {
             table = upkeep.pastPartition(30);
         }
@@ -179,6 +180,12 @@ class AuditStartIT extends AuditedDatabase {
         confirm("%");
         // Maintenance must not take that for an operator who skips events.
         database.run("UPDATE outbox_slot SET unread_lsn = NULL");
+    }
+
+    private void assertDeletedOnlyAfterOptingOut() throws SQLException {
+        assertThat(database.one("SELECT kept_because FROM outbox_delete_old()")).contains("require_audit");
+        database.run(Upkeep.WITHOUT_AUDIT);
+        awaitEmpty(this::runSqlAlone);
     }
 
     private void awaitMaintained() {

@@ -147,6 +147,7 @@ class ConnectionInputIT extends EachPostgresVersion {
             for (String command :
                     List.of("schema apply --set partition_by=day", "schema apply", "schema status", "maintain")) {
                 if (command.equals("maintain")) {
+                    database.run(Upkeep.WITHOUT_AUDIT);
                     new Upkeep(database).pastPartition(400);
                 }
                 CommandResult result = Outboxctl.run(Map.of("JDBC_URL", url + "?user=postgres"), command.split(" "));

@@ -140,6 +140,8 @@ class FollowedFindingsIT extends EachPostgresVersion {
         install(Table.SHIPPED);
         database.run(
                 "CALL outbox_maintain()", Events.INSERT, "UPDATE outbox SET created_at = now() - interval '30 days'");
+        database.run(advice("RETENTION_BLOCKED").first("(UPDATE [^;]+);"));
+        assertGone("RETENTION_BLOCKED");
         Map<String, String> environment = Map.of("JDBC_URL", database.url("postgres"));
         String command = advice("RETENTION_OVERDUE").first("Run outboxctl (\\w+)");
 

@@ -1,6 +1,7 @@
 package io.outboxcdc.it.sql.checks;
 
 import io.outboxcdc.it.sql.fixture.EachPostgresVersion;
+import io.outboxcdc.it.sql.fixture.Upkeep;
 import io.outboxcdc.pipeline.check.finding.Finding;
 import io.outboxcdc.pipeline.postgres.table.TableFindings;
 import io.outboxcdc.sql.SqlScripts;
@@ -38,6 +39,7 @@ class TableFindingsIT extends EachPostgresVersion {
     @Test
     void aPartitionedOutboxIsReportedForAnOverdueOrADefaultPartition() throws SQLException {
         database.install(SqlScripts.bundled().with("outbox.partition_by", "day"));
+        database.run(Upkeep.WITHOUT_AUDIT);
         assertThat(findings("outbox")).isEmpty();
 
         database.run(
@@ -69,6 +71,8 @@ class TableFindingsIT extends EachPostgresVersion {
         database.apply();
         database.run(
                 "INSERT INTO outbox (aggregate_type, aggregate_id, payload, created_at) VALUES ('order', '1', '{}', now() - interval '7 days 20 hours')");
+        assertThat(only("outbox", "RETENTION_BLOCKED").fix()).contains("require_audit");
+        database.run(Upkeep.WITHOUT_AUDIT);
         assertThat(findings("outbox")).isEmpty();
 
         database.run("UPDATE outbox_upkeep SET retention = '6 days'");

@@ -1,6 +1,7 @@
 package io.outboxcdc.it.sql.retention;
 
 import com.fasterxml.jackson.databind.ObjectMapper;
+import io.outboxcdc.it.fixture.PrintedAdvice;
 import io.outboxcdc.it.fixture.TestMonitors;
 import io.outboxcdc.it.sql.fixture.EachPostgresVersion;
 import io.outboxcdc.it.sql.fixture.Upkeep;
@@ -107,6 +108,27 @@ class ScheduledUpkeepIT extends EachPostgresVersion {
             database.run("GRANT outbox_owner TO " + Upkeep.ROLE);
             await().atMost(SOON).until(() -> metric(monitor, "upkeep_failing\\{database=\"test\"}") == 0);
             await().atMost(SOON).until(() -> !alerts(monitor).contains("OutboxUpkeepFailing"));
+        }
+    }
+
+    @Test
+    void rowsThatWaitForAMissingAuditAreAlertedWhileOtherMaintenanceContinues() throws Exception {
+        String old = upkeep.pastPartition(30);
+        database.run(
+                Upkeep.WITH_AUDIT,
+                "INSERT INTO inbox (consumer, message_id, claimed_at) VALUES ('mail', 'old', now() - interval '1 year')");
+
+        try (SlotMonitor monitor = start(
+                "database.test.upkeep.user=" + Upkeep.ROLE,
+                "database.test.upkeep.interval=200ms",
+                "database.test.upkeep.inbox.consumers=mail",
+                "alert.OutboxUpkeepFailing.for=0s")) {
+            await().atMost(SOON).until(() -> alerts(monitor).contains("OutboxUpkeepFailing"));
+            assertThat(upkeep.isAttached(old)).isTrue();
+            assertThat(database.query("SELECT 1 FROM inbox")).isEmpty();
+
+            database.run(new PrintedAdvice("", alerts(monitor)).first("(UPDATE [^;]+);"));
+            await().atMost(SOON).until(() -> metric(monitor, "upkeep_failing\\{database=\"test\"}") == 0);
         }
     }
 

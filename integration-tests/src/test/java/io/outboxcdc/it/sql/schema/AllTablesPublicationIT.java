@@ -104,6 +104,9 @@ class AllTablesPublicationIT extends EachPostgresVersion {
 
     /** One run seals a partition, and a later one drops it after the slot has confirmed the seal. */
     private void maintain(Upkeep upkeep) throws SQLException {
+        if (database.one("SELECT to_regproc('outbox_lacks_audit') IS NOT NULL").equals("t")) {
+            database.run(Upkeep.WITHOUT_AUDIT);
+        }
         for (int run = 0; run < 3; run++) {
             database.run("CALL outbox_maintain()", "SELECT pg_logical_emit_message(true, 'test', '')");
             upkeep.confirmAll();

@@ -132,7 +132,7 @@ class AlteredColumnsIT extends EachPostgresVersion {
             primary.run(
                     PUBLISH_ALL_COLUMNS,
                     COMPARE,
-                    "UPDATE outbox_upkeep SET retention = '60 days'",
+                    "UPDATE outbox_upkeep SET retention = '60 days', require_audit = false",
                     MAINTAIN,
                     CONFIRM,
                     MAINTAIN);

@@ -156,6 +156,7 @@ class OwnNamesIT extends EachPostgresVersion {
     }
 
     private List<UpkeepStep> maintain() throws Exception {
+        database.run("UPDATE " + OUTBOX.related("upkeep").sql() + " SET require_audit = false");
         try (Connection connection = database.connect()) {
             return OutboxUpkeep.round(connection, OUTBOX);
         }

@@ -131,7 +131,7 @@ class ShardsIT extends EachPostgresVersion {
     void retentionWaitsForTheSlowestShard() throws SQLException {
         String delete = "SELECT deleted FROM outbox_delete_old()";
         database.install(scripts(2));
-        database.run(Upkeep.insertFrom(30), delete);
+        database.run(Upkeep.WITHOUT_AUDIT, Upkeep.insertFrom(30), delete);
 
         sharded.consume("outbox_1_of_2");
         assertThat(database.one(delete)).isEqualTo("0");

@@ -19,7 +19,7 @@ public record AuditFacts(
     /** The prefix of an {@code obstacle} that describes a normal wait rather than a failure. */
     public static final String WAITING = "waiting for ";
 
-    /** The {@code obstacle} of an audit that no monitor runs. {@code outbox_audits()} knows this text too. */
+    /** The {@code obstacle} of an audit that no monitor runs. */
     public static final String LEFT_TO_COMMAND = WAITING + "the next run of outboxctl maintain";
 
     public static final int STALE_SECONDS = 300;

@@ -10,13 +10,14 @@ import io.outboxcdc.sql.internal.task.store.OutboxStore;
 import java.sql.Connection;
 import java.sql.SQLException;
 import java.util.List;
+import java.util.Optional;
 
 import static io.outboxcdc.sql.internal.task.store.SupportingTable.PARTITION;
 import static io.outboxcdc.sql.internal.task.store.SupportingTable.SLOT;
 import static io.outboxcdc.sql.internal.task.store.SupportingTable.UPKEEP;
 
 /** Finds stuck retention, which raises no error while the outbox grows. It skips the tables that the role cannot read. */
-record RetentionCheck(Connection connection, TableName outbox) {
+public record RetentionCheck(Connection connection, TableName outbox) {
 
     /**
      * Finds registered slots that block retention until an operator acts. It repeats conditions of {@code outbox_slots_behind},
@@ -68,7 +69,23 @@ record RetentionCheck(Connection connection, TableName outbox) {
                 .filter(other -> !other.problem.isEmpty() && !own.contains(other.name))
                 .map(this::blockedBy)
                 .toList();
-        return blockers.isEmpty() ? oldestOverdue().stream().map(this::overdue).toList() : blockers;
+        if (!blockers.isEmpty()) {
+            return blockers;
+        }
+        Optional<Finding> unaudited = missingAudit();
+        return unaudited.isPresent()
+                ? List.of(unaudited.get())
+                : oldestOverdue().stream().map(this::overdue).toList();
+    }
+
+    /** A finding if expired rows wait for an audit that is not running. */
+    public Optional<Finding> missingAudit() throws SQLException {
+        String function = outbox.related("lacks_audit").sql() + "()";
+        if (!Sql.isTrue(connection, "has_function_privilege(to_regprocedure(?), 'EXECUTE')", function)) {
+            return Optional.empty();
+        }
+        return Sql.first(
+                connection, "SELECT cause, fix FROM " + function, row -> blocked(row.getString(1), row.getString(2)));
     }
 
     private List<String> oldestOverdue() throws SQLException {
