@@ -303,7 +303,9 @@ BEGIN
             WHEN EXISTS (SELECT FROM pg_inherits WHERE inhrelid = due.oid) THEN 'it is attached again'
             WHEN due.is_young THEN 'the retention is not over'
             WHEN due.keep_sealed AND due.archived_at IS NULL THEN 'it waits for archived_at'
-            ELSE public.outbox_slots_behind(due.sealed_lsn)
+            -- The former table of a migration to partitions was sealed without waiting for the audit.
+            ELSE coalesce((SELECT audited.reason FROM public.outbox_audited() AS audited WHERE taken_at < due.range_to),
+                public.outbox_slots_behind(due.sealed_lsn))
         END;
         IF reason IS NULL THEN
             BEGIN

@@ -141,6 +141,7 @@ class StrictOrderIT extends OperatedPipeline {
         awaitEvents("old", write("old", "delivered"));
         outbox.execute(
                 "UPDATE strict.outbox SET created_at = created_at - interval '8 days' WHERE aggregate_type = 'old'");
+        outbox.execute("UPDATE strict.outbox_upkeep SET require_audit = false");
         outbox.execute("ALTER ROLE strict_outbox_monitor PASSWORD '" + VerifyRun.PASSWORD + "'");
         Path file = Files.write(
                 folder.resolve("watching.properties"),

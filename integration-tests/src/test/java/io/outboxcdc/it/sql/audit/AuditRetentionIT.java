@@ -44,7 +44,7 @@ class AuditRetentionIT extends AuditedDatabase {
     }
 
     @ParameterizedTest
-    @ValueSource(strings = {"none", "day"})
+    @ValueSource(strings = {"none", "day", "moved"})
     void withoutAnAuditRowsStayUntilTheOperatorStatesOtherwise(String layout) throws Exception {
         database.install(SqlScripts.bundled().with("outbox.partition_by", layout.replace("moved", "none")));
         String table = layout.equals("day") ? new Upkeep(database).pastPartition(30) : "outbox";
