@@ -39,6 +39,8 @@ class EarlierRowsIT extends OperatedPipeline {
     private static final String TOPIC = "outbox.event.order";
     private static final String SLOTS = "SELECT count(*) FROM pg_replication_slots";
     private static final String CREATE_SLOT = "SELECT pg_create_logical_replication_slot('outbox', 'pgoutput')";
+    private static final String DELIVERED = "existing.rows.delivered";
+    private static final String STATEMENT = DELIVERED + "=(\\w+/\\w+)";
 
     enum Advice {
         RECOVER,
@@ -100,8 +102,8 @@ class EarlierRowsIT extends OperatedPipeline {
             }
             case CREATE_SLOT -> {
                 written.subList(1, written.size()).clear();
-                outbox.execute(error.first("(SELECT .*\\))"));
-                connect().restart("outbox", false);
+                settings.put(DELIVERED, outbox.text(error.first("(SELECT .*\\))")));
+                put();
             }
         }
         // A snapshot and the stream would otherwise both have the next row.
@@ -205,7 +207,7 @@ class EarlierRowsIT extends OperatedPipeline {
             run(0, deploy(folder));
         } else {
             written.subList(0, 5).clear();
-            settings.put(advice.first("delivered, set (\\S+)=true"), "true");
+            settings.put(DELIVERED, advice.first(STATEMENT));
             run(0, deploy(folder));
         }
 
@@ -232,9 +234,35 @@ class EarlierRowsIT extends OperatedPipeline {
             run(0, error.first("outboxctl (slot recover --connector \\w+)") + " --yes --accept-loss");
         } else {
             written.clear();
-            settings.put(error.first("delivered, set (\\S+)=true"), "true");
+            settings.put(DELIVERED, error.first(STATEMENT));
             put();
         }
+
+        assertDelivered();
+    }
+
+    @ParameterizedTest
+    @CsvSource({"false, true", "true, false"})
+    void aSlotThatWasRecreatedByHandSkipsNoEvent(boolean stated, boolean primaryKey) throws Exception {
+        useOwnTable();
+        if (!primaryKey) {
+            outbox.execute("ALTER TABLE outbox DROP CONSTRAINT outbox_pkey, REPLICA IDENTITY FULL");
+            outbox.execute("ALTER PUBLICATION outbox SET (publish = 'insert')");
+        }
+        String first = outbox.text("SELECT lsn FROM pg_create_logical_replication_slot('outbox', 'pgoutput')");
+        if (stated) {
+            settings.put(DELIVERED, first);
+        }
+        put();
+        assertDelivered();
+        dropSlot("outbox", "outbox");
+        write(100);
+        outbox.execute(CREATE_SLOT);
+        connect().deleteOffsets("outbox");
+        connect().resume("outbox");
+
+        PrintedAdvice error = new PrintedAdvice("OFFSET_GAP", FailedTask.awaitCause(connect(), "outbox"));
+        run(0, error.first("outboxctl (slot recover --connector \\w+)") + " --yes --accept-loss");
 
         assertDelivered();
     }

@@ -21,8 +21,9 @@ record FirstStartReview(Connection connection, Pipeline pipeline, String slot) {
     private static final String CODE = "ROWS_BEFORE_SLOT";
 
     List<Finding> findings() throws SQLException {
+        String position = RowsBeforeSlot.position(connection, slot);
         boolean delivered =
-                pipeline.settings().keyword(RecoveryOption.ROWS_DELIVERED, "").equals("true");
+                pipeline.settings().keyword(RecoveryOption.ROWS_DELIVERED, "").equalsIgnoreCase(position);
         if (pipeline.takesSnapshot() || delivered) {
             return List.of();
         }
@@ -31,13 +32,13 @@ record FirstStartReview(Connection connection, Pipeline pipeline, String slot) {
             // The scripts check a registered slot when they create it, and a filter keeps rows from the slot on
             // purpose.
             if (!table.hasRegistry() && table.rowFilter().isEmpty()) {
-                findings.addAll(findings(table));
+                findings.addAll(findings(table, position));
             }
         }
         return List.copyOf(findings);
     }
 
-    private List<Finding> findings(CatalogTable table) throws SQLException {
+    private List<Finding> findings(CatalogTable table, String position) throws SQLException {
         String object = "table " + table.id().unquoted();
         try {
             if (!SqlTransactions.rolledBack(connection, () -> hasRowsBeforeSlot(table))) {
@@ -49,7 +50,7 @@ record FirstStartReview(Connection connection, Pipeline pipeline, String slot) {
                     object + " has rows from before slot " + slot
                             + ", and the connector has no offset: it would skip them",
                     "To publish them in any order, set snapshot.mode=initial and the router's snapshot.events=route."
-                            + " If they were delivered, " + statement() + "."));
+                            + " If they were delivered, " + statement(position) + "."));
         } catch (SQLException e) {
             return List.of(new Finding(
                     "NOT_CHECKED",
@@ -61,9 +62,9 @@ record FirstStartReview(Connection connection, Pipeline pipeline, String slot) {
         }
     }
 
-    private String statement() {
+    private String statement(String position) {
         return pipeline.usesOutboxConnector()
-                ? "set " + RecoveryOption.ROWS_DELIVERED + "=true"
+                ? "set " + RecoveryOption.ROWS_DELIVERED + "=" + position
                 : "deploy with --accept " + CODE;
     }
 

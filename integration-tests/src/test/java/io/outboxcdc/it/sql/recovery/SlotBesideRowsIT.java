@@ -9,19 +9,25 @@ import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.ValueSource;
 
 import java.sql.SQLException;
+import java.util.List;
 
 import static io.outboxcdc.it.fixture.TestStacks.SOON;
 import static io.outboxcdc.it.sql.recovery.TaskStart.CREATES_SLOT;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatCode;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
+import static org.assertj.core.api.Assertions.catchThrowable;
 import static org.awaitility.Awaitility.await;
+import static org.junit.jupiter.api.Assumptions.assumeTrue;
 
 /** A task without an offset creates or reads the slot of an own table only if that skips no event. */
 @Tag("ci")
 class SlotBesideRowsIT extends EachPostgresVersion {
 
     private static final String INSERT = "INSERT INTO events VALUES (1, 'order', '7', '{}')";
+    private static final String CREATE_SLOT =
+            "SELECT pg_create_logical_replication_slot(current_database(), 'pgoutput')";
+    private static final String DELIVERED = "existing.rows.delivered";
 
     @BeforeEach
     void createTables() throws SQLException {
@@ -81,9 +87,9 @@ class SlotBesideRowsIT extends EachPostgresVersion {
     @ValueSource(booleans = {false, true})
     void aSnapshotPublishesRowsOnlyIfTheConnectorNamesIt(boolean slotExists) throws SQLException {
         database.run("GRANT SELECT ON events TO outbox_cdc");
-        TaskStart task = task().with("slot.name", database.name()).without("snapshot.mode");
+        TaskStart task = atSlot().without("snapshot.mode");
         if (slotExists) {
-            database.run("SELECT pg_create_logical_replication_slot(current_database(), 'pgoutput')");
+            database.run(CREATE_SLOT);
         }
         assertThatCode(task::withoutOffset).doesNotThrowAnyException();
 
@@ -101,35 +107,82 @@ class SlotBesideRowsIT extends EachPostgresVersion {
 
     @ParameterizedTest
     @CsvSource(textBlock = """
-            # a row before the slot, after it, readable, stated as delivered, refused
-              false,                 false,    false,    false,               false
-              false,                 true,     true,     false,               false
-              false,                 true,     false,    false,               true
-              true,                  false,    true,     false,               true
-              true,                  true,     true,     false,               true
-              true,                  true,     true,     true,                false
+            # a row before the slot, after it, readable, refused
+              false,                 false,    false,    false
+              false,                 true,     true,     false
+              false,                 true,     false,    false
+              true,                  false,    true,     true
+              true,                  true,     true,     true
+              true,                  false,    false,    true
+              true,                  true,     false,    true
             """)
-    void aNamedOutboxStartsAtAnExistingSlotOnlyIfThatSkipsNoRow(
-            boolean before, boolean after, boolean readable, boolean delivered, boolean refused) throws SQLException {
+    void theTaskStartsAtAnExistingSlotOnlyIfThatSkipsNoRow(
+            boolean before, boolean after, boolean readable, boolean refused) throws SQLException {
         if (readable) {
             database.run("GRANT SELECT ON events TO outbox_cdc");
         }
         if (before) {
-            database.run(INSERT);
+            insertCounted(1);
         }
-        database.run("SELECT pg_create_logical_replication_slot(current_database(), 'pgoutput')");
+        database.run(CREATE_SLOT);
         if (after) {
-            database.run(INSERT.replace("1", "2"));
+            insertCounted(2);
         }
-        TaskStart task = task().with("slot.name", database.name())
-                .with("outbox.name", "outbox")
-                .with("existing.rows.delivered", Boolean.toString(delivered));
 
-        if (refused) {
-            assertThatThrownBy(task::withoutOffset).hasMessageStartingWith("OFFSET_GAP:");
-        } else {
-            assertThat(task.withoutOffset()).isNotEqualTo(CREATES_SLOT);
+        for (TaskStart task : List.of(atSlot(), atSlot().with("outbox.name", "outbox"))) {
+            if (refused) {
+                assertThatThrownBy(task::withoutOffset).hasMessageStartingWith("OFFSET_GAP:");
+            } else {
+                assertThat(task.withoutOffset()).isNotEqualTo(CREATES_SLOT);
+            }
         }
+    }
+
+    /** A failover resets the statistics, but keeps what ANALYZE has found. */
+    @Test
+    void unreadableRowsAreNoticedAfterTheStatisticsWereReset() throws SQLException {
+        insertCounted(1);
+        database.run("ANALYZE events", "SELECT pg_stat_reset()", CREATE_SLOT);
+
+        assertThatThrownBy(atSlot()::withoutOffset).hasMessageStartingWith("OFFSET_GAP:");
+    }
+
+    @Test
+    void aBacklogThatIsTooLongToCountDoesNotStopATaskWithoutSelect() throws SQLException {
+        database.run(
+                CREATE_SLOT,
+                "INSERT INTO events SELECT n, 'order', '7', '{}' FROM generate_series(1, 6000) n",
+                "INSERT INTO events SELECT n, 'order', '7', '{}' FROM generate_series(6001, 12000) n",
+                "INSERT INTO events SELECT n, 'order', '7', '{}' FROM generate_series(12001, 18000) n",
+                "ANALYZE events");
+
+        assertThat(atSlot().withoutOffset()).isNotEqualTo(CREATES_SLOT);
+    }
+
+    @Test
+    void rowsThatThePublicationFiltersOutDoNotCount() throws SQLException {
+        assumeTrue(version.isAtLeast(15), "Row filters need PostgreSQL 15");
+        database.run(
+                "GRANT SELECT ON events TO outbox_cdc",
+                "ALTER PUBLICATION outbox SET TABLE events WHERE (id > 1)",
+                CREATE_SLOT,
+                INSERT);
+
+        assertThat(atSlot().withoutOffset()).isNotEqualTo(CREATES_SLOT);
+    }
+
+    @Test
+    void theStatementThatRowsWereDeliveredExcusesOneSlot() throws SQLException {
+        database.run("GRANT SELECT ON events TO outbox_cdc", INSERT, CREATE_SLOT);
+        TaskStart named = atSlot().with("outbox.name", "outbox");
+        Throwable refusal = catchThrowable(named.with(DELIVERED, "true")::withoutOffset);
+        assertThat(refusal).hasMessageStartingWith("OFFSET_GAP:");
+        TaskStart stated = named.with(DELIVERED, refusal.getMessage().replaceFirst(".*delivered=(\\w+/\\w+).*", "$1"));
+        assertThat(stated.withoutOffset()).isNotEqualTo(CREATES_SLOT);
+
+        database.run("SELECT pg_drop_replication_slot(current_database())", INSERT.replace("1", "2"), CREATE_SLOT);
+
+        assertThatThrownBy(stated::withoutOffset).hasMessageStartingWith("OFFSET_GAP:");
     }
 
     @Test
@@ -156,6 +209,17 @@ class SlotBesideRowsIT extends EachPostgresVersion {
         await().atMost(SOON)
                 .until(() -> database.one("SELECT pg_stat_get_tuples_deleted('events_0'::regclass)")
                         .equals("1"));
+    }
+
+    private void insertCounted(int id) throws SQLException {
+        String count = "SELECT pg_stat_get_tuples_inserted('events_0'::regclass)";
+        String before = database.one(count);
+        database.runAs("postgres", INSERT.replace("1", Integer.toString(id)));
+        await().atMost(SOON).until(() -> !database.one(count).equals(before));
+    }
+
+    private TaskStart atSlot() {
+        return task().with("slot.name", database.name());
     }
 
     private TaskStart task() {

@@ -14,6 +14,7 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.ValueSource;
 
 import java.nio.file.Path;
@@ -43,6 +44,19 @@ class SlotCreationIT extends EachPostgresVersion {
         installAndDeliver();
 
         assertRefused(newSlot().with("name", connector), "outbox");
+    }
+
+    /** The copy waits while the original reads the slot, and gets its turn when that stops. */
+    @ParameterizedTest
+    @Tag("ci")
+    @CsvSource({"copy, f", "outbox, t"})
+    void onlyTheConnectorThatReadsTheSlotSuspendsRetention(String connector, String suspended) throws Exception {
+        installAndDeliver();
+
+        assertThatThrownBy(TaskStart.on(database).with("name", connector)::withoutOffset)
+                .hasMessageStartingWith("OFFSET_GAP:");
+
+        assertThat(database.one("SELECT owes_events FROM outbox_slot")).isEqualTo(suspended);
     }
 
     @ParameterizedTest

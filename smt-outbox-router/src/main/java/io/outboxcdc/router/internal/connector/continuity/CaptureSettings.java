@@ -34,10 +34,13 @@ record CaptureSettings(Configuration config) {
         return !text("snapshot.mode").isEmpty();
     }
 
-    /** Whether the user has chosen to skip earlier rows. Without {@code outbox.name}, only a snapshot mode in the file skips any. */
-    boolean acceptsSkippedRows() {
-        return text(OutboxName.OPTION).isEmpty()
-                || keyword(RecoveryOption.ROWS_DELIVERED, "").equals("true");
+    boolean namesOutbox() {
+        return !text(OutboxName.OPTION).isEmpty();
+    }
+
+    /** Whether the operator states that the rows before this position of the slot were delivered. */
+    boolean statesDeliveryBefore(String position) {
+        return text(RecoveryOption.ROWS_DELIVERED).equalsIgnoreCase(position);
     }
 
     boolean hasIncludeList() {

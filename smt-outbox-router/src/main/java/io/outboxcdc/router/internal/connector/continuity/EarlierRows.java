@@ -1,5 +1,7 @@
 package io.outboxcdc.router.internal.connector.continuity;
 
+import io.outboxcdc.sql.internal.task.store.SupportingTable;
+import io.outboxcdc.sql.internal.task.store.OutboxStore;
 import io.debezium.config.Configuration;
 import io.debezium.relational.TableId;
 import io.outboxcdc.router.internal.smt.config.Check;
@@ -30,11 +32,17 @@ record EarlierRows(StreamSettings settings, CaptureSettings capture, List<TableI
                 has_schema_privilege(n.oid, 'USAGE') AND has_any_column_privilege(c.oid, 'SELECT') AND NOT row_security_active(c.oid),
                 sum(pg_relation_size(part)) > 0, sum(pg_stat_get_tuples_deleted(part)) > 0,
                 bool_or(pg_relation_size(part) > 0 AND pg_stat_get_tuples_inserted(part) = 0
-                    AND NOT EXISTS (SELECT FROM pg_locks WHERE relation = part AND mode = 'RowExclusiveLock'))
+                    AND NOT EXISTS (SELECT FROM pg_locks WHERE relation = part AND mode = 'RowExclusiveLock')), c.oid
             FROM pg_class c JOIN pg_namespace n ON n.oid = relnamespace,
                 LATERAL (SELECT c.oid UNION SELECT relid::oid FROM pg_partition_tree(c.oid)) AS parts (part)
             WHERE nspname = ? AND c.relname = ? AND EXISTS (SELECT FROM pg_attribute WHERE attrelid = c.oid AND lower(attname) = lower(?))
-            GROUP BY 1, 2""";
+            GROUP BY 1, 2, c.oid""";
+
+    private static final String ROW_FILTER = """
+            SELECT FROM pg_publication_tables t
+            WHERE pubname = ? AND format('%I.%I', schemaname, tablename) = ? AND to_jsonb(t) ->> 'rowfilter' IS NOT NULL""";
+
+    private static final String UNDEFINED_OBJECT = "42704";
 
     /** @param uncounted whether it has pages that neither its statistics nor an open transaction explain, as after a crash */
     private record Outbox(
@@ -43,6 +51,7 @@ record EarlierRows(StreamSettings settings, CaptureSettings capture, List<TableI
             boolean hasPages,
             boolean hadDeletes,
             boolean uncounted,
+            long oid,
             boolean publishesRows) {}
 
     /** Throws if a slot that begins at the session's snapshot would skip events. */
@@ -52,28 +61,46 @@ record EarlierRows(StreamSettings settings, CaptureSettings capture, List<TableI
         }
     }
 
-    /** Throws if the table has rows from before an existing slot, or may have them. */
+    /** Throws if the table has rows from before an existing slot, unless the operator states that they were delivered. */
     void requireNoneBeforeSlot() throws SQLException {
         try (Session session = Session.plain(settings)) {
+            String position = RowsBeforeSlot.position(session.jdbc(), settings.slot());
+            // An installed outbox answers for its own rows, also if this is a second connector or may not read its registry.
+            boolean installed = OutboxStore.search(session.jdbc(), SupportingTable.SLOT).stream()
+                    .anyMatch(slots -> slots.ownedLikeOutbox() && settings.includesOutboxOf(slots));
+            if (capture.statesDeliveryBefore(position) || (installed && !capture.namesOutbox())) {
+                return;
+            }
             for (Outbox outbox : outboxes(session)) {
-                if (outbox.hasPages && (!outbox.readable || precedesSlot(session, outbox))) {
-                    throw skipped(outbox);
+                if (outbox.hasPages && precedesSlot(session, outbox)) {
+                    throw new ConnectException(TaskCode.OFFSET_GAP.message(
+                            ("Slot %s is newer than rows of %s, and the connector has no offset. To publish them in order, run: %s."
+                                            + " If they were delivered, set %s=%s.")
+                                    .formatted(
+                                            settings.slot(),
+                                            outbox.name,
+                                            StartCheck.recovery(settings),
+                                            RecoveryOption.ROWS_DELIVERED,
+                                            position)));
                 }
+            }
+        } catch (SQLException e) {
+            // The stream fails for the missing publication too, and its error has the remedy.
+            if (!UNDEFINED_OBJECT.equals(e.getSQLState())) {
+                throw e;
             }
         }
     }
 
     private boolean precedesSlot(Session session, Outbox outbox) throws SQLException {
-        return new RowsBeforeSlot(session.jdbc(), outbox.name, settings.slot()).exist(settings.publication());
-    }
-
-    private ConnectException skipped(Outbox outbox) {
-        String problem = outbox.readable
-                ? "Slot %s is newer than rows of %s, and the connector has no offset. To publish them in order, run: %s."
-                : "Slot %s may be newer than rows of %s, and the connector has no offset. Grant it SELECT on that table, and restart the task.";
-        return new ConnectException(TaskCode.OFFSET_GAP.message(
-                problem.formatted(settings.slot(), outbox.name, StartCheck.recovery(settings))
-                        + " If they were delivered, set " + RecoveryOption.ROWS_DELIVERED + "=true."));
+        RowsBeforeSlot rows = new RowsBeforeSlot(session.jdbc(), outbox.name, settings.slot());
+        // A filter keeps later rows out of the slot too, so its contents prove nothing.
+        if (session.exists(ROW_FILTER, settings.publication(), outbox.name)) {
+            return outbox.readable && rows.existBeforeHorizon();
+        }
+        return outbox.readable
+                ? rows.exist(settings.publication())
+                : rows.outnumberInserts(outbox.oid, settings.publication());
     }
 
     /** Throws if a snapshot that the user has not asked for would publish rows, which it reads in any order. */
@@ -82,7 +109,6 @@ record EarlierRows(StreamSettings settings, CaptureSettings capture, List<TableI
             return;
         }
         for (Outbox outbox : outboxes(session)) {
-
             if (outbox.publishesRows && outbox.readable && session.exists("SELECT FROM " + outbox.name + " OFFSET 1")) {
                 throw new ConnectException(TaskCode.SNAPSHOT_UNORDERED.message(
                         ("By default, Debezium would publish the rows of %s in a snapshot, which has no order. Set snapshot.mode=no_data"
@@ -118,6 +144,7 @@ record EarlierRows(StreamSettings settings, CaptureSettings capture, List<TableI
                                 row.getBoolean(3),
                                 row.getBoolean(4),
                                 row.getBoolean(5),
+                                row.getLong(6),
                                 publishesRows),
                         table.schema(),
                         table.table(),
@@ -160,8 +187,9 @@ record EarlierRows(StreamSettings settings, CaptureSettings capture, List<TableI
     private ConnectException refusal(String skipped, String publish) {
         return new ConnectException(TaskCode.SLOT_MISSING.message(
                 ("Slot %s does not exist, and a new one would skip %s. %s If they were delivered, create the slot after its"
-                                + " publication, and restart the task: SELECT pg_create_logical_replication_slot('%1$s', '%s')")
-                        .formatted(settings.slot(), skipped, publish, capture.plugin())));
+                                + " publication, and set %s to the result: SELECT lsn FROM pg_create_logical_replication_slot('%1$s', '%s')")
+                        .formatted(
+                                settings.slot(), skipped, publish, RecoveryOption.ROWS_DELIVERED, capture.plugin())));
     }
 
     private List<TableId> routedBy(Configuration router) {

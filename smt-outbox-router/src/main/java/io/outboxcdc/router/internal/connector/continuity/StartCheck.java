@@ -92,7 +92,7 @@ record StartCheck(
             boolean unexplained = stored.isEmpty()
                     && server.registration().isEmpty()
                     && server.slot().isPresent();
-            if (unexplained && start.proceeds() && !snapshot && settings.pgoutput() && !capture.acceptsSkippedRows()) {
+            if (unexplained && start.proceeds() && !snapshot && settings.pgoutput()) {
                 new EarlierRows(settings, capture, installation.captured(), false).requireNoneBeforeSlot();
             }
             Optional<EarlierRows> earlierRows = Optional.empty();
@@ -138,8 +138,7 @@ record StartCheck(
                     waiting + "Kafka has not answered for every partition that it was delivered to.");
         }
         if (decision instanceof Fail fail) {
-            // This can be a stray copy of the connector, which must not disturb the pipeline's own.
-            if (kafka.otherCluster()) {
+            if (mayBeCopy(settings)) {
                 throw failure(settings, fail);
             }
             Optional<SlotRow> registration = server.registration();
@@ -159,6 +158,15 @@ record StartCheck(
             }
             throw failure(settings, fail, registry, registration);
         }
+    }
+
+    /** A stray copy of the connector must not disturb the pipeline's own. A loss in their Kafka cluster concerns both. */
+    private boolean mayBeCopy(StreamSettings settings) {
+        boolean hasOtherReader = server.registration()
+                .flatMap(SlotRow::receipt)
+                .filter(receipt -> !receipt.connector().equals(settings.connector()))
+                .isPresent();
+        return kafka.otherCluster() || (hasOtherReader && kafka.kafka() != GapRule.Kafka.LOST);
     }
 
     /** Suspends retention, and returns the task's failure. */

@@ -81,11 +81,11 @@ public final class GuardOption {
                         "The settings that may have a value that loses events, separated by commas. Validation refuses any other.")
                 .define(
                         RecoveryOption.ROWS_DELIVERED,
-                        ConfigDef.Type.BOOLEAN,
-                        false,
+                        ConfigDef.Type.STRING,
+                        "",
                         ConfigDef.Importance.LOW,
-                        "States that the rows of your own table from before its slot were delivered. A connector without an offset"
-                                + " then skips them.")
+                        "A position of the slot, such as 0/16B3748, before which the rows of your own table were delivered. A"
+                                + " connector without an offset skips them only if the slot is at that position.")
                 .define(
                         RecoveryOption.ROWS_KEPT,
                         ConfigDef.Type.BOOLEAN,
