@@ -7,6 +7,8 @@ import org.apache.kafka.common.config.provider.FileConfigProvider;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
+import java.io.IOException;
+import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.List;
 import java.util.Map;
@@ -54,11 +56,27 @@ public final class SecretFileProvider implements ConfigProvider {
     /** Like Kafka's provider, leaves a reference to any other file unresolved, without revealing whether that exists. */
     private ConfigData read(String path, Function<String, ConfigData> reader) {
         Path file = Path.of(path).normalize();
-        if (allowed.stream().anyMatch(file::startsWith)) {
-            return reader.apply(file.toString());
+        Path target = withoutLinks(file);
+        boolean staysInside = !Files.exists(file)
+                || allowed.stream().map(SecretFileProvider::withoutLinks).anyMatch(target::startsWith);
+        if (allowed.stream().anyMatch(file::startsWith) && staysInside) {
+            return reader.apply(target.toString());
         }
-        LOG.warn("A configuration refers to {}, which is not read, because {} is {}", file, ALLOWED, allowed);
+        LOG.warn(
+                "A configuration refers to {}, which is not read, because it leads outside {}={}",
+                file,
+                ALLOWED,
+                allowed);
         return new ConfigData(Map.of());
+    }
+
+    /** Resolved at each read, because Kubernetes updates a Secret by changing a link. */
+    private static Path withoutLinks(Path path) {
+        try {
+            return path.toRealPath();
+        } catch (IOException e) {
+            return path;
+        }
     }
 
     @Override

@@ -34,6 +34,24 @@ class SecretFileProviderTest {
         }
     }
 
+    @Test
+    void aLinkIsFollowedOnlyWithinTheAllowedFolders(@TempDir Path root) throws IOException {
+        // Kubernetes lays out a Secret's volume like this. The mount's own path can have links too.
+        Path volume = Files.createDirectory(root.resolve("volume"));
+        Files.writeString(Files.createDirectory(volume.resolve("..2027")).resolve("db"), "password=own");
+        Files.createSymbolicLink(volume.resolve("..data"), Path.of("..2027"));
+        Files.createSymbolicLink(volume.resolve("db"), Path.of("..data/db"));
+        Path secrets = Files.createSymbolicLink(root.resolve("secrets"), volume);
+        Files.createSymbolicLink(volume.resolve("file"), Files.writeString(root.resolve("other"), "password=other"));
+        Files.createSymbolicLink(volume.resolve("folder"), root);
+        provider.configure(Map.of("allowed.paths", root + "/absent," + secrets));
+
+        assertThat(provider.get(secrets + "/db").data()).containsEntry("password", "own");
+        assertThat(provider.get(secrets + "/file").data()).isEmpty();
+        assertThat(provider.get(secrets + "/folder/other").data()).isEmpty();
+        assertThatExceptionOfType(ConfigException.class).isThrownBy(() -> provider.get(secrets + "/missing"));
+    }
+
     @ParameterizedTest
     @ValueSource(strings = {"", "secrets", "/opt/kafka/secrets,"})
     void aMissingOrRelativeFolderIsRefused(String paths) {
