@@ -3,8 +3,8 @@
 #
 #   bash kafka-admin.sh BROKER:PORT ADMIN.properties [--relay] [--remove]
 #
-# --relay adds a login for the polling relay. The script is safe to run again, and then keeps the passwords.
-# Each password goes to a file LOGIN.password in @secrets@, or in $SECRETS_DIR.
+# --relay adds a login for the polling relay. The script is safe to run again, because it changes no existing login.
+# Each new password goes to a file LOGIN.password in @secrets@, or in $SECRETS_DIR.
 # Afterwards, move each file to @secrets@ on the host that uses the login.
 #
 # --remove deletes the logins and ACLs instead. It keeps what other pipelines may share: the workers' login and ACLs,
@@ -29,6 +29,7 @@ done
 kafka=(--bootstrap-server "$1" --command-config "$2")
 secrets=${SECRETS_DIR:-@secrets@}
 if ! $remove; then
+  existing=$(kafka-configs.sh "${kafka[@]}" --describe --entity-type users)
   mkdir -p "$secrets"
   credential=$(mktemp "$secrets/credential.XXXXXX")
   trap 'rm -f "$credential"' EXIT
@@ -49,6 +50,10 @@ login() {
 
 create_login() {
   local file="$secrets/$1.password" password
+  if grep -F "user-principal '$1' " <<< "$existing" | grep SCRAM-SHA-512 > /dev/null; then
+    echo "The login $1 exists, and keeps its password."
+    return
+  fi
   if [ ! -s "$file" ]; then
     password=$(openssl rand -hex 24)
     echo "password=$password" > "$file"
@@ -74,7 +79,7 @@ if $relay; then
 fi
 
 if ! $remove; then
-  echo "The logins and ACLs of @name@ are in place. The passwords are in $secrets."
+  echo "The logins and ACLs of @name@ are in place. New passwords are in $secrets."
 elif [ "$status" = 0 ]; then
   echo "The logins and ACLs of @name@ are removed."
 else

@@ -5,6 +5,7 @@ import io.outboxcdc.delivery.audit.Audit;
 import io.outboxcdc.delivery.verify.KafkaTopicLog;
 import io.outboxcdc.it.fixture.ConnectCalls;
 import io.outboxcdc.it.fixture.ConnectorVariant;
+import io.outboxcdc.it.fixture.KafkaScripts;
 import io.outboxcdc.it.fixture.MonitorProcess;
 import io.outboxcdc.it.fixture.OutboxRow;
 import io.outboxcdc.it.fixture.OutboxTable;
@@ -36,6 +37,7 @@ import java.nio.file.Path;
 import java.sql.DriverManager;
 import java.time.Duration;
 import java.util.HashMap;
+import java.util.List;
 import java.util.Map;
 import java.util.TreeMap;
 import java.util.UUID;
@@ -104,6 +106,24 @@ class SecuredPipelineIT {
         }
 
         verify(secured.clientFile("outbox-operator")).expect(0, SOON);
+    }
+
+    @Test
+    @Order(Integer.MAX_VALUE)
+    @Tag("ci")
+    void theAdministratorsScriptKeepsPasswordsWhoseFilesWereMoved(@TempDir Path empty) throws Exception {
+        KafkaScripts.run(
+                folder,
+                List.of("bash \"$SCRIPT\" \"$KAFKA\" admin.properties --relay"),
+                Map.of(
+                        "SCRIPT", secured.generated().resolve("kafka-admin.sh").toString(),
+                        "KAFKA", secured.stack().bootstrapServers(),
+                        "SECRETS_DIR", empty.toString()));
+
+        assertThat(empty).isEmptyDirectory();
+        try (Topics topics = topics("outbox-operator")) {
+            assertThat(topics.names()).isNotNull();
+        }
     }
 
     private static MonitorProcess startMonitor(String login) throws Exception {
