@@ -57,7 +57,7 @@ class MySqlIT {
             await().atMost(Duration.ofMinutes(1))
                     .pollInterval(Duration.ofSeconds(1))
                     .until(() -> {
-                        pipeline.server.sql(documentedSql("Install", 1));
+                        pipeline.server.sql(documentedSql("Install", 0));
                         return pipeline.read("plain.shop-eu.outbox").stream()
                                 .anyMatch(change -> change.value().contains("\"op\":\"c\""));
                     });
@@ -83,7 +83,7 @@ class MySqlIT {
         pipeline.start(JvmProfile.QUICK_START);
         installsCompletelyOrNotAtAll(pipeline.server);
         rejectsWhatWouldBeLost(pipeline);
-        pipeline.server.sql(documentedSql("Install", 1));
+        pipeline.server.sql(documentedSql("Install", 0));
         pipeline.settings.putAll(
                 Map.of("schema.name.adjustment.mode", "avro", "transforms.outbox.cloudevents.headers", "true"));
 

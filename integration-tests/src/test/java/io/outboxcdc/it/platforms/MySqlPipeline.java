@@ -7,6 +7,7 @@ import io.outboxcdc.it.fixture.Outboxctl;
 import io.outboxcdc.it.fixture.ReleasedBuild;
 import io.outboxcdc.it.fixture.Releases;
 import io.outboxcdc.it.fixture.SharedPipeline;
+import io.outboxcdc.it.fixture.Shell;
 import io.outboxcdc.it.fixture.TestHome;
 import io.outboxcdc.it.fixture.Topics;
 import io.outboxcdc.pipeline.connect.ReportedState;
@@ -85,7 +86,12 @@ public final class MySqlPipeline implements AutoCloseable {
         server.start();
         server.sql("mysql", "CREATE DATABASE `" + MySqlServer.DATABASE + "`");
         applyScript();
-        server.sql(documentedSql("Install", 0));
+        String account =
+                DocumentedBlocks.in("docs/how-to/use-mysql.md", "Install", "sh").get(0);
+        String printed = Shell.run("mysql() { cat; }\n" + account + "\necho $OUTBOX_DB_PASSWORD", Map.of())
+                .strip();
+        String password = printed.substring(printed.lastIndexOf('\n') + 1);
+        server.sql(printed.substring(0, printed.lastIndexOf('\n')));
         SharedPipeline.stopIdle();
         stack = LocalStack.start(
                 StackOptions.of(worker.home())
@@ -110,7 +116,7 @@ public final class MySqlPipeline implements AutoCloseable {
                         "OUTBOX_DB_PORT=" + server.port,
                         "OUTBOX_DB_NAME=" + MySqlServer.DATABASE,
                         "OUTBOX_DB_USER=outbox_cdc",
-                        "OUTBOX_DB_PASSWORD=change-me",
+                        "OUTBOX_DB_PASSWORD=" + password,
                         "OUTBOX_KAFKA_SERVERS=" + stack.bootstrapServers()));
         settings.replaceAll((key, value) -> value.replace("${env:", "${file:" + variables + ":"));
     }
