@@ -56,11 +56,20 @@ spec:
         runAsNonRoot: true
         seccompProfile:
           type: RuntimeDefault
+      # The CA certificate of PostgreSQL, under the key ca.crt. A connector without TLS needs none.
+      volumes:
+        - name: database-ca
+          secret:
+            secretName: outbox-database-ca
+            optional: true
     connectContainer:
       securityContext:
         allowPrivilegeEscalation: false
         capabilities:
           drop: [ALL]
+      volumeMounts:
+        - name: database-ca
+          mountPath: /mnt/database-ca
       # The values of ${env:...} in the connector configuration.
       env:
         - name: OUTBOX_DB_HOST

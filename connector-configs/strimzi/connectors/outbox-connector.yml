@@ -12,7 +12,7 @@ spec:
     database.hostname: "${env:OUTBOX_DB_HOST}"
     database.password: "${env:OUTBOX_DB_PASSWORD}"
     database.port: "${env:OUTBOX_DB_PORT}"
-    database.sslmode: require
+    database.sslmode: verify-full
     key.converter: io.outboxcdc.router.OutboxConverter
     outbox.name: outbox
     transforms: outbox
@@ -20,4 +20,5 @@ spec:
     transforms.outbox.table.field.event.headers: headers
     transforms.outbox.type: io.outboxcdc.router.OutboxRouter
     value.converter: io.outboxcdc.router.OutboxConverter
+    database.sslrootcert: /mnt/database-ca/ca.crt
     producer.override.interceptor.classes: ""

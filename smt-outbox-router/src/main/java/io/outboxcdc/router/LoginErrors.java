@@ -16,6 +16,11 @@ final class LoginErrors {
                             "password authentication failed|no password was provided|role \".*\" does not exist"),
                     "database.user and database.password"),
             Map.entry(
+                    Pattern.compile("root certificate|PKIX path"), "database.sslrootcert, the server's CA certificate"),
+            Map.entry(
+                    Pattern.compile("hostname .* could not be verified"),
+                    "that the certificate names database.hostname"),
+            Map.entry(
                     Pattern.compile("The connection attempt failed|Connection to .* refused"),
                     "database.hostname and database.port"));
 

@@ -50,7 +50,7 @@ record DatabaseSettings(Map<String, String> connector, String url) {
                 settings, "jdbc:postgresql://${env:%sDB_HOST}:${env:%1$sDB_PORT}/${env:%1$sDB_NAME}".formatted(prefix));
     }
 
-    /** The TLS parameters of {@code JDBC_URL} and of libpq's variables. Without them, the connector requires TLS, as the shipped file does. */
+    /** The TLS parameters of {@code JDBC_URL} and of libpq's variables. Without them, the connector verifies the server, as the shipped file does. */
     static Map<String, String> tls(Map<String, String> environment) {
         Map<String, String> tls = new TreeMap<>(url(environment).parameters());
         tls.keySet().retainAll(TLS);

@@ -88,8 +88,8 @@ record DebeziumServerFiles(PipelineNames names, Broker broker) {
                 Rows inserted into %3$s will be published to %4$s<aggregate_type>.
 
                 Next steps, in that folder:
-                  1. PostgreSQL needs wal_level=logical and track_commit_timestamp=on. Without TLS, set both sslmode values in
-                     application.properties to disable.%9$s
+                  1. PostgreSQL needs wal_level=logical and track_commit_timestamp=on. Put its CA certificate in the server
+                     user's ~/.postgresql/root.crt. Without TLS, set both sslmode values in application.properties to disable.%9$s
                   2. Export %5$s_URL, %6$sDB_HOST, %6$sDB_PORT and %6$sDB_NAME, and three new passwords:
                        %6$sDB_PASSWORD, %6$sMONITOR_PASSWORD, %6$sMAINTENANCE_PASSWORD
                   3. Install the schema as the database's owner:

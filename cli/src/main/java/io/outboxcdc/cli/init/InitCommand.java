@@ -195,7 +195,9 @@ public final class InitCommand implements Callable<Integer> {
 
     private DatabaseSettings database(PipelineNames names) {
         if (kubernetes != null) {
-            return DatabaseSettings.ofVariables(Logins.variablePrefix(names), Map.of());
+            // Where kafka-connect.yml mounts the certificate.
+            return DatabaseSettings.ofVariables(
+                    Logins.variablePrefix(names), Map.of("sslrootcert", "/mnt/database-ca/ca.crt"));
         }
         Map<String, String> environment = Invocation.environment(command);
         Map<String, String> tls = secure == null ? DatabaseSettings.tls(environment) : secure.postgresTls();

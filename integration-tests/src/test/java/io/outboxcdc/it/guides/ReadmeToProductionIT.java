@@ -138,6 +138,11 @@ class ReadmeToProductionIT extends SharedServers {
         quietly(terminal, steps.schema);
         startWriting();
         save(file);
+        assertThat(terminal.start(steps.deploy).awaitExit(1)).contains("database.sslrootcert");
+        file = file.replace(
+                "\"database.sslmode\"",
+                "\"database.sslrootcert\": \"" + folder.resolve("tls/ca.pem") + "\", \"database.sslmode\"");
+        save(file);
         assertThat(quietly(terminal, steps.deploy)).endsWith(DELIVERS);
         restartMonitor(steps.monitor);
         monitor.awaitOutput("outbox: STREAMING");

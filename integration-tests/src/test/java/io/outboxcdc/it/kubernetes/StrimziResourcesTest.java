@@ -35,6 +35,7 @@ class StrimziResourcesTest {
     void theConnectorIsTheShippedFileWithoutTheWorkersInterceptors() throws IOException {
         ObjectNode config = WRITER.valueToTree(ShippedConnector.read(Resources.HOME));
         ShippedConnector.variables("OUTBOX_").forEach(config::put);
+        config.put("database.sslrootcert", "/mnt/database-ca/ca.crt");
         config.put("producer.override.interceptor.classes", "");
         ObjectNode resource = resource("kafka.strimzi.io/v1", "KafkaConnector", "outbox");
         resource.withObject("/metadata/labels").put("strimzi.io/cluster", "outbox");

@@ -34,7 +34,8 @@ final class HiddenLoginError {
         if (pipeline.readsBinlog()) {
             return "Check " + settings + ".";
         }
-        String advice = "Check " + settings + ", then the role's LOGIN attribute, pg_hba.conf and max_connections.";
+        String advice = "Check " + settings
+                + ", then database.sslrootcert, the role's LOGIN attribute, pg_hba.conf and max_connections.";
         // The catalog checks cover a role whose name is known.
         List<String> locked = pipeline.role().isPresent()
                 ? List.of()

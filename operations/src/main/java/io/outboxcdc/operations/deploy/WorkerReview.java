@@ -15,6 +15,9 @@ import java.util.TreeMap;
 /** Turns a worker's validation into findings about invalid and unknown settings. */
 final class WorkerReview {
 
+    private static final String ROTATION =
+            " After a password change, see docs/how-to/tls-and-kubernetes.md#rotate-passwords.";
+
     private WorkerReview() {}
 
     static List<Finding> problems(Map<String, String> settings, ConfigCheck check) {
@@ -51,42 +54,37 @@ final class WorkerReview {
         String problem = "the worker refuses " + setting + ": " + error;
         String login = "the worker cannot log in to the database as "
                 + Pipeline.of(settings).settings().text("database.user").orElse("database.user");
-        String rotation = " After a password change, see docs/how-to/tls-and-kubernetes.md#rotate-passwords.";
-        if (error.contains("authentication failed")) {
-            return Finding.error(
-                    setting,
-                    object,
-                    login + ": " + error,
-                    "Correct database.user or database.password, or the secret that it refers to." + rotation);
-        }
-        if (error.matches("(?s).*(too many (clients|connections)|remaining connection slots).*")) {
-            return Finding.error(
-                    setting,
-                    object,
-                    login + ": " + error,
-                    "Close idle sessions, or raise max_connections or the role's CONNECTION LIMIT.");
-        }
-        if (error.contains("does not support SSL")) {
-            return Finding.error(
-                    setting,
-                    object,
-                    login + ": " + error,
-                    "Enable TLS on the server, or set database.sslmode to disable.");
-        }
         if (HiddenLoginError.is(setting, error)) {
             return Finding.error(
                     setting,
                     object,
                     login + ", and only its log has the cause",
-                    HiddenLoginError.advice(Pipeline.of(settings), database) + rotation);
+                    HiddenLoginError.advice(Pipeline.of(settings), database) + ROTATION);
+        }
+        return loginFix(setting, error)
+                .map(fix -> Finding.error(setting, object, login + ": " + error, fix))
+                .orElseGet(() -> Finding.error(setting, object, problem, "Correct " + setting + "."));
+    }
+
+    private static Optional<String> loginFix(String setting, String error) {
+        if (error.contains("authentication failed")) {
+            return Optional.of(
+                    "Correct database.user or database.password, or the secret that it refers to." + ROTATION);
+        }
+        if (error.matches("(?s).*(too many (clients|connections)|remaining connection slots).*")) {
+            return Optional.of("Close idle sessions, or raise max_connections or the role's CONNECTION LIMIT.");
+        }
+        if (error.contains("does not support SSL")) {
+            return Optional.of("Enable TLS on the server, or set database.sslmode to disable.");
+        }
+        if (error.contains("root certificate") || error.contains("PKIX path")) {
+            return Optional.of(
+                    "Copy the server's CA certificate to each worker, and set database.sslrootcert to its path.");
         }
         if (setting.equals("database.hostname") && error.contains("FATAL:")) {
-            return Finding.error(
-                    setting,
-                    object,
-                    login + ": " + error,
+            return Optional.of(
                     "The server was reached, and refused the connection. Check the role, pg_hba.conf, and the database that the message names.");
         }
-        return Finding.error(setting, object, problem, "Correct " + setting + ".");
+        return Optional.empty();
     }
 }

@@ -109,6 +109,18 @@ class WorkerReviewTest {
     }
 
     @Test
+    void aMissingRootCertificateIsNamed() {
+        String error = "Could not open SSL root certificate file /home/kafka/.postgresql/root.crt.";
+        ConfigCheck check = new ConfigCheck(Set.of("database.hostname"), Map.of("database.hostname", List.of(error)));
+
+        assertThat(WorkerReview.problems(Map.of("database.hostname", "db"), check))
+                .singleElement()
+                .extracting(Finding::fix)
+                .asString()
+                .contains("database.sslrootcert");
+    }
+
+    @Test
     void aServerWithoutAFreeConnectionIsNoProblemOfAccess() {
         for (String error : List.of(
                 "FATAL: sorry, too many clients already",
