@@ -37,7 +37,7 @@ final class ListFindingsCommand extends FindingsCommand {
                         .toList(),
                 count(groups, "missing") + count(groups, "unverified"));
         if (count(groups, "missing") > 0) {
-            output.say(
+            output.advise(
                     "To replay the missing events, run outboxctl slot recover. To give them up, run outboxctl audit accept --missing.");
         }
         if (count(groups, "unverified") > 0) {

@@ -49,8 +49,13 @@ public final class CommandOutput {
     }
 
     public void say(String line) {
-        text().println(TerminalText.line(complete(line)));
+        text().println(TerminalText.line(line));
         text().flush();
+    }
+
+    /** Prints our own advice, with the options that make its commands select this pipeline. Not for a user's data. */
+    public void advise(String line) {
+        say(complete(line));
     }
 
     /** Completes the commands that a message suggests. */

@@ -68,7 +68,7 @@ abstract class LetterCommand extends PipelineCommand {
         if (names.deadLetters().isEmpty()) {
             Optional<String> doubt = doubt(outbox, Set.of());
             if (doubt.isPresent()) {
-                output.say("Cannot read the dead letters: " + doubt.get() + ". Run outboxctl doctor.");
+                output.advise("Cannot read the dead letters: " + doubt.get() + ". Run outboxctl doctor.");
                 return output.finish("undecided", 4);
             }
             output.say("The connector has no dead-letter topic. To read a former one, pass --dead-letter-topic.");

@@ -153,7 +153,7 @@ public final class DoctorCommand extends PipelineCommand {
         List<Finding> sorted = findings.stream()
                 .sorted(Comparator.comparing(Finding::severity))
                 .toList();
-        sorted.forEach(finding -> output.say(finding.severity() + " " + finding));
+        sorted.forEach(finding -> output.advise(finding.severity() + " " + finding));
         output.put("findings", sorted);
     }
 

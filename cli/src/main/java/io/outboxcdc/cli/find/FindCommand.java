@@ -91,7 +91,7 @@ public final class FindCommand extends PipelineCommand {
         output.put("groups", result.groups());
         output.put("notes", result.notes());
         if (!output.isJson()) {
-            output.say(("Event " + id + " is " + status.text() + ". " + result.explanation()).strip());
+            output.say(("Event " + id + " is " + status.text() + ". " + output.complete(result.explanation())).strip());
             result.rows()
                     .forEach(row -> output.say("  row in %s: aggregate %s %s%s"
                             .formatted(
@@ -105,7 +105,7 @@ public final class FindCommand extends PipelineCommand {
                 record.headers().forEach((name, value) -> output.say("    " + name + ": " + value));
             }
             result.groups().forEach(group -> output.say("  group " + group.group() + ": " + group.state()));
-            result.notes().forEach(note -> output.say("note: " + note));
+            result.notes().forEach(note -> output.advise("note: " + note));
         }
         return output.finish(status.text(), status.exitCode);
     }

@@ -68,7 +68,7 @@ final class ListHoldsCommand extends DatabaseCommand {
             if (!output.isJson()) {
                 held.forEach(this::print);
             }
-            output.say(count.describe()
+            output.advise(count.describe()
                     + (count.aggregates() == 0
                             ? "."
                             : ". To release one, redrive or discard its dead letter: outboxctl deadletters list"));

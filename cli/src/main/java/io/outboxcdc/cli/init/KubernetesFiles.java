@@ -6,6 +6,7 @@ import com.fasterxml.jackson.dataformat.yaml.YAMLGenerator;
 import com.fasterxml.jackson.dataformat.yaml.YAMLMapper;
 import io.outboxcdc.pipeline.connect.file.ConnectorFile;
 import io.outboxcdc.sql.PipelineNames;
+import io.outboxcdc.sql.internal.task.ShellCommand;
 
 import java.io.IOException;
 import java.nio.file.Files;
@@ -85,10 +86,10 @@ record KubernetesFiles(PipelineFiles pipeline, Addresses addresses, Path home, P
                 Then follow docs/how-to/tls-and-kubernetes.md#run-on-kubernetes.""".formatted(
                         folder,
                         connectImage(),
-                        quoted(home.resolve("connector-configs/strimzi/Dockerfile")),
+                        ShellCommand.quoted(home + "/connector-configs/strimzi/Dockerfile"),
                         plugin.fileName(),
                         plugin.sha512sum(),
-                        quoted(plugin.folder()),
+                        ShellCommand.quoted(plugin.folder().toString()),
                         monitorImage());
     }
 
@@ -151,9 +152,5 @@ record KubernetesFiles(PipelineFiles pipeline, Addresses addresses, Path home, P
 
     private String monitorImage() {
         return addresses.registry() + "/outbox-monitor:" + plugin.version();
-    }
-
-    private static String quoted(Path path) {
-        return "'" + path.toString().replace("'", "'\\''") + "'";
     }
 }

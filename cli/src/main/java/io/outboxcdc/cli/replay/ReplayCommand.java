@@ -117,7 +117,7 @@ public final class ReplayCommand extends PipelineCommand {
         output.put("planned", planned);
         output.put("replayed", 0);
         output.put("skipped", Skipped.counts(plan.skipped()));
-        plan.skipped().forEach(group -> output.say(group.message()));
+        plan.skipped().forEach(group -> output.advise(group.message()));
         if (planned == 0) {
             output.say(plan.skipped().isEmpty() ? "Nothing to replay: no row matches." : "Nothing to replay.");
             return finish("nothing-to-do", plan);

@@ -41,13 +41,13 @@ public record DeliveryReport(CommandOutput output) {
         output.put("pending", pending);
         output.say("Reached their topics: " + seen.delivered() + " of " + reinserted + ".");
         if (seen.deadLettered() > 0) {
-            output.say("Became dead letters: " + seen.deadLettered() + ". Run outboxctl deadletters list.");
+            output.advise("Became dead letters: " + seen.deadLettered() + ". Run outboxctl deadletters list.");
         }
         if (seen.held() > 0) {
             output.say("Held after another dead letter: " + seen.held() + ".");
         }
         if (pending > 0) {
-            output.say("Not in Kafka yet: " + pending + ". They stay queued; run outboxctl status to see why.");
+            output.advise("Not in Kafka yet: " + pending + ". They stay queued; run outboxctl status to see why.");
         }
         return seen.deadLettered() > 0;
     }

@@ -94,7 +94,7 @@ record RecoveryReport(CommandOutput output) {
     /** Prints why absent rows may or may not be lost, and returns the exit code. */
     int undecidedPlan(VerifyResult result) {
         long absent = result.tally().count(Kind.NOT_RETAINED);
-        result.notes().forEach(note -> output.say("  " + TerminalText.line(note)));
+        result.notes().forEach(note -> output.advise("  " + TerminalText.line(note)));
         output.say("Nothing was changed. Kafka shows no record of " + Words.count(absent, "row")
                 + ". Pass --removed-records=replay to risk duplicates, or --removed-records=skip to risk their loss.");
         output.put("possibly_removed", absent);
@@ -111,7 +111,7 @@ record RecoveryReport(CommandOutput output) {
     /** The audit closes a finding only when its event arrives, which one that could not be replayed never does. */
     void openFindings(AuditFacts audit) {
         if (audit.missing().count() + audit.unverified().count() > 0) {
-            output.say(
+            output.advise(
                     "The audit closes the findings of replayed events at its next round. Then run outboxctl audit list to see"
                             + " those that remain, and outboxctl audit accept to give them up.");
         }
@@ -162,7 +162,7 @@ record RecoveryReport(CommandOutput output) {
             output.put("message", message);
             output.finish(lowerCase(update.state()), 0);
         } else {
-            output.say(time + " " + connector + " " + update.state() + " " + message);
+            output.advise(time + " " + connector + " " + update.state() + " " + message);
         }
     }
 

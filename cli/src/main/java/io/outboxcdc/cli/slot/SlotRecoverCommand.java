@@ -227,7 +227,7 @@ final class SlotRecoverCommand extends PipelineCommand {
         long events = replay.map(SlotReplay.Result::events).orElse(0L);
         boolean lists = plan.lists() || (continuesList && replay.isEmpty());
         if (!task.awaitStart()) {
-            output.say(
+            output.advise(
                     task.undoneResume()
                             .orElse(
                                     "The task is not reading the slot yet, so delivery cannot be verified. Run outboxctl doctor."));
@@ -240,7 +240,7 @@ final class SlotRecoverCommand extends PipelineCommand {
         if (!plan.action().replays()) {
             report.checkpoint(planner.checkpoints());
         }
-        task.undoneResume().ifPresent(output::say);
+        task.undoneResume().ifPresent(output::advise);
         Optional<ListOutcome> list = lists ? Optional.of(task.listOutcome(events)) : Optional.empty();
         return report.verified(planner.target(), replay, list, recovery.deleted(), result, findings);
     }

@@ -19,6 +19,7 @@ import io.outboxcdc.pipeline.kafka.FirstContact;
 import io.outboxcdc.pipeline.kafka.KafkaClients;
 import io.outboxcdc.pipeline.operation.ProgressLog;
 import io.outboxcdc.pipeline.postgres.DatabaseAddress;
+import io.outboxcdc.sql.internal.task.ShellCommand;
 import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
@@ -181,7 +182,7 @@ public final class StatusCommand extends PipelineCommand {
                 .anyMatch(state -> state == SlotState.OFFSET_GAP || state == SlotState.OFFSET_AHEAD);
         if (mismatch && !connect.name().equals(connector)) {
             throw new CommandFailure("Connector " + connect.name() + " reads this database, not " + connector
-                    + ". Rerun the command with --connector " + connect.name() + ".");
+                    + ". Rerun the command with --connector " + ShellCommand.quoted(connect.name()) + ".");
         }
     }
 }

@@ -96,9 +96,9 @@ final class StatusReport {
         output.put("cause", cause);
         output.put("notices", status.notices());
         if (!output.isJson()) {
-            lines.forEach(output::say);
-            (cause + "\n").lines().forEach(output::say);
-            status.notices().stream().flatMap(String::lines).forEach(output::say);
+            lines.forEach(output::advise);
+            (cause + "\n").lines().forEach(output::advise);
+            status.notices().stream().flatMap(String::lines).forEach(output::advise);
         }
         int exitCode = verdict == Health.HEALTHY ? 0 : verdict == Health.UNKNOWN ? 4 : 3;
         return output.finish(
@@ -114,10 +114,10 @@ final class StatusReport {
         output.put("figures", Map.of());
         output.put("cause", cause);
         if (!output.isJson()) {
-            output.say(Health.UNKNOWN + " at " + Instant.now().truncatedTo(ChronoUnit.SECONDS));
-            pipeline.stages().forEach(stage -> output.say(line(stage)));
-            pipeline.warnings().forEach(warning -> output.say("  Warning    " + warning));
-            output.say(cause);
+            output.advise(Health.UNKNOWN + " at " + Instant.now().truncatedTo(ChronoUnit.SECONDS));
+            pipeline.stages().forEach(stage -> output.advise(line(stage)));
+            pipeline.warnings().forEach(warning -> output.advise("  Warning    " + warning));
+            output.advise(cause);
         }
         return output.finish("unknown", pipeline.stages().get(0).health() == Health.UNKNOWN ? 1 : 4);
     }

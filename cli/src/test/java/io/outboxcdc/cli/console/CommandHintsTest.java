@@ -5,6 +5,8 @@ import io.outboxcdc.pipeline.check.finding.CommandHints;
 import org.junit.jupiter.api.Test;
 import picocli.CommandLine;
 
+import java.io.PrintWriter;
+import java.io.StringWriter;
 import java.util.Map;
 
 import static org.assertj.core.api.Assertions.assertThat;
@@ -28,6 +30,21 @@ class CommandHintsTest {
                         .complete("outboxctl slot recover, outboxctl verify."))
                 .isEqualTo(
                         "outboxctl slot recover --connector billing, outboxctl verify --connector billing --table '\"O'\\''Neil $1\"'.");
+    }
+
+    @Test
+    void onlyAdviceIsCompletedAndNeverAUsersText() {
+        StringWriter printed = new StringWriter();
+        root.setOut(new PrintWriter(printed));
+        root.parseArgs("deadletters", "show", "7", "--connector=billing");
+        CommandOutput output =
+                (CommandOutput) command("deadletters show").getMixins().get("output");
+
+        output.say("payload: run outboxctl status");
+        output.advise("Run outboxctl status.");
+
+        assertThat(printed.toString().lines())
+                .containsExactly("payload: run outboxctl status", "Run outboxctl status --connector billing.");
     }
 
     @Test

@@ -6,8 +6,8 @@ import io.outboxcdc.delivery.ledger.Aggregate;
 import io.outboxcdc.delivery.ledger.Ledger;
 import io.outboxcdc.pipeline.Poll;
 import io.outboxcdc.pipeline.Words;
-import io.outboxcdc.pipeline.check.finding.CommandHints;
 import io.outboxcdc.pipeline.postgres.Sql;
+import io.outboxcdc.sql.internal.task.ShellCommand;
 import io.outboxcdc.stack.LocalStack;
 import io.outboxcdc.stack.OutboxPipeline;
 
@@ -101,7 +101,7 @@ record FaultTour(LocalStack stack, Ledger ledger, PrintWriter out) {
     }
 
     private void outboxctl(int expected, String... arguments) {
-        say("   $ outboxctl " + Stream.of(arguments).map(CommandHints::quoted).collect(Collectors.joining(" ")));
+        say("   $ outboxctl " + Stream.of(arguments).map(ShellCommand::quoted).collect(Collectors.joining(" ")));
         StringWriter text = new StringWriter();
         Map<String, String> environment = Map.of(
                 "JDBC_URL",

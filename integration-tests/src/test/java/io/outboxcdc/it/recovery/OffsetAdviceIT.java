@@ -131,8 +131,15 @@ class OffsetAdviceIT extends OperatedPipeline {
 
             run(0, first(DELETE_OFFSET, advice).group(1) + " --yes");
             // On this table, only the offset showed that the first row was delivered.
-            String refusal = run(1, first(Pattern.compile("outboxctl (resume --connector \\w+)"), advice).group(1)).errors();
-            run(0, first(Pattern.compile("outboxctl (slot recover --connector \\w+)"), refusal).group(1) + " --yes");
+            String refusal = run(
+                            1,
+                            first(Pattern.compile("outboxctl (resume --connector \\w+)"), advice)
+                                    .group(1))
+                    .errors();
+            run(
+                    0,
+                    first(Pattern.compile("outboxctl (slot recover --connector \\w+)"), refusal)
+                                    .group(1) + " --yes");
 
             assertDelivered();
             awaitState(monitor, "OK");

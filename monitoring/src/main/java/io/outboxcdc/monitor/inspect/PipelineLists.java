@@ -10,6 +10,7 @@ import io.outboxcdc.pipeline.postgres.table.AuditFindingsTable;
 import io.outboxcdc.pipeline.postgres.table.AuditReading;
 import io.outboxcdc.pipeline.postgres.table.HoldTables;
 import io.outboxcdc.sql.TableName;
+import io.outboxcdc.sql.internal.task.ShellCommand;
 
 import java.sql.Connection;
 import java.sql.SQLException;
@@ -124,7 +125,7 @@ record PipelineLists(InspectedPipeline pipeline) {
     private String redrive(String id, String otherwise) {
         boolean plain = id.matches("[^-@\\p{C}]\\P{C}{0,199}");
         return pipeline.hints().complete("outboxctl deadletters redrive") + " "
-                + CommandHints.quoted(plain ? id : otherwise);
+                + ShellCommand.quoted(plain ? id : otherwise);
     }
 
     /** A shell refuses the placeholder, so no event is published with it. */

@@ -2,6 +2,7 @@ package io.outboxcdc.pipeline.kafka;
 
 import io.outboxcdc.pipeline.model.Pipeline;
 import io.outboxcdc.pipeline.model.Shard;
+import io.outboxcdc.sql.internal.task.ShellCommand;
 import org.apache.kafka.clients.admin.Admin;
 import org.apache.kafka.clients.admin.CreateTopicsOptions;
 import org.apache.kafka.clients.admin.DescribeTopicsOptions;
@@ -100,7 +101,8 @@ public final class KafkaAcls {
                 + (prefixed ? " --resource-pattern-type prefixed" : "")
                 + names.stream()
                         .map(name -> name.replaceFirst("\\*.*", ""))
-                        .map(name -> " --" + resource + " " + (name.isEmpty() ? "TOPIC_PREFIX" : name))
+                        .map(name ->
+                                " --" + resource + " " + (name.isEmpty() ? "TOPIC_PREFIX" : ShellCommand.quoted(name)))
                         .distinct()
                         .collect(Collectors.joining());
     }
@@ -112,7 +114,7 @@ public final class KafkaAcls {
         return rules.stream()
                 .map(rule ->
                         "kafka-acls.sh --bootstrap-server BROKER --command-config ADMIN.properties --add --allow-principal "
-                                + principal + " " + rule)
+                                + ShellCommand.quoted(principal) + " " + rule)
                 .collect(Collectors.joining("; ", "Ask the Kafka administrator to run: ", ""));
     }
 

@@ -3,6 +3,7 @@ package io.outboxcdc.relay.publish;
 import io.outboxcdc.relay.database.Statements;
 import io.outboxcdc.relay.database.TopicRecord;
 import io.outboxcdc.sql.TableName;
+import io.outboxcdc.sql.internal.task.ShellCommand;
 import org.apache.kafka.common.KafkaException;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -87,6 +88,6 @@ public final class TopicWatch {
     }
 
     private static String option(String name, String value) {
-        return name + "='" + value.replace("'", "'\\''").replaceAll("\\p{Cc}", "?") + "' ";
+        return name + "=" + ShellCommand.quoted(value.replaceAll("\\p{Cc}", "?")) + " ";
     }
 }

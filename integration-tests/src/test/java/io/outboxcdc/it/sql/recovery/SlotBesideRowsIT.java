@@ -1,5 +1,6 @@
 package io.outboxcdc.it.sql.recovery;
 
+import io.outboxcdc.it.fixture.Shell;
 import io.outboxcdc.it.sql.fixture.EachPostgresVersion;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Tag;
@@ -10,6 +11,7 @@ import org.junit.jupiter.params.provider.ValueSource;
 
 import java.sql.SQLException;
 import java.util.List;
+import java.util.Map;
 
 import static io.outboxcdc.it.fixture.TestStacks.SOON;
 import static io.outboxcdc.it.sql.recovery.TaskStart.CREATES_SLOT;
@@ -183,6 +185,20 @@ class SlotBesideRowsIT extends EachPostgresVersion {
         database.run("SELECT pg_drop_replication_slot(current_database())", INSERT.replace("1", "2"), CREATE_SLOT);
 
         assertThatThrownBy(stated::withoutOffset).hasMessageStartingWith("OFFSET_GAP:");
+    }
+
+    @Test
+    void aShellReadsTheConnectorsNameInTheRemedyAsOneWord() throws Exception {
+        String name = "shop's eu; echo x";
+        database.run(INSERT);
+
+        String remedy = catchThrowable(task().with("name", name)::withoutOffset)
+                .getMessage()
+                .replaceFirst(".*run: (outboxctl .*?)\\. With.*", "$1");
+
+        assertThat(Shell.run("outboxctl() { printf '%s\\n' \"$@\"; }; " + remedy, Map.of())
+                        .lines())
+                .containsExactly("slot", "recover", "--connector", name);
     }
 
     @Test

@@ -1,6 +1,7 @@
 package io.outboxcdc.pipeline.check.finding;
 
 import io.outboxcdc.pipeline.model.ExpectedSlot;
+import io.outboxcdc.sql.internal.task.ShellCommand;
 
 import java.util.List;
 import java.util.Map;
@@ -48,18 +49,15 @@ public record CommandHints(Map<String, List<String>> options) {
 
     /** The command that stops a connector and deletes its offset. */
     public static String deleteOffset(String connector) {
-        return "outboxctl stop" + option("--connector", connector) + " --delete-offset";
+        return ShellCommand.outboxctl("stop", connector) + " --delete-offset";
     }
 
     /** An option as a shell takes it, with a leading space. */
     public static String option(String name, String value) {
-        return " " + name + " " + quoted(value);
+        return " " + name + " " + ShellCommand.quoted(value);
     }
 
-    public static String quoted(String value) {
-        return value.matches("[\\w./@-]+") ? value : "'" + value.replace("'", "'\\''") + "'";
-    }
-
+    /** Only for our own advice, since it would also change a command in a payload or a key. */
     public String complete(String message) {
         return COMMAND.matcher(message)
                 .replaceAll(command -> Matcher.quoteReplacement(command.group() + arguments(command.group(1))));

@@ -19,6 +19,7 @@ import io.outboxcdc.router.internal.smt.decode.Envelope;
 import io.outboxcdc.sql.internal.task.ConnectorOffset;
 import io.outboxcdc.sql.internal.task.Lsn;
 import io.outboxcdc.sql.internal.task.OffsetKey;
+import io.outboxcdc.sql.internal.task.ShellCommand;
 import io.outboxcdc.sql.internal.task.SlotRow;
 import io.outboxcdc.sql.internal.task.TaskReason;
 import org.apache.kafka.connect.errors.ConnectException;
@@ -270,10 +271,10 @@ public final class ContinuityGuard {
     private static void report(StreamSettings settings, Decision decision, Optional<Abandoned> abandoned) {
         abandoned.ifPresent(range -> LOG.warn(
                 "HISTORY_DIVERGED: After a failover or restore, the server lacks WAL that was delivered between {} and {}. To list the events"
-                        + " that only Kafka has, run: outboxctl verify --connector {}",
+                        + " that only Kafka has, run: {}",
                 new Lsn(range.from()),
                 new Lsn(range.to()),
-                settings.connector()));
+                ShellCommand.outboxctl("verify", settings.connector())));
         if (decision instanceof TrustSlot) {
             LOG.warn(
                     "Slot {} is past the stored offset. Only lsn.flush.mode=connector with the default"

@@ -1,14 +1,14 @@
 package io.outboxcdc.router.internal.connector.continuity;
 
-import io.outboxcdc.sql.internal.task.store.SupportingTable;
-import io.outboxcdc.sql.internal.task.store.OutboxStore;
 import io.debezium.config.Configuration;
 import io.debezium.relational.TableId;
 import io.outboxcdc.router.internal.smt.config.Check;
 import io.outboxcdc.router.internal.smt.config.RouterOption;
 import io.outboxcdc.sql.internal.task.RecoveryOption;
 import io.outboxcdc.sql.internal.task.TaskCode;
+import io.outboxcdc.sql.internal.task.store.OutboxStore;
 import io.outboxcdc.sql.internal.task.store.RowsBeforeSlot;
+import io.outboxcdc.sql.internal.task.store.SupportingTable;
 import org.apache.kafka.connect.errors.ConnectException;
 
 import java.sql.SQLException;
@@ -65,7 +65,8 @@ record EarlierRows(StreamSettings settings, CaptureSettings capture, List<TableI
     void requireNoneBeforeSlot() throws SQLException {
         try (Session session = Session.plain(settings)) {
             String position = RowsBeforeSlot.position(session.jdbc(), settings.slot());
-            // An installed outbox answers for its own rows, also if this is a second connector or may not read its registry.
+            // An installed outbox answers for its own rows, also if this is a second connector or may not read its
+            // registry.
             boolean installed = OutboxStore.search(session.jdbc(), SupportingTable.SLOT).stream()
                     .anyMatch(slots -> slots.ownedLikeOutbox() && settings.includesOutboxOf(slots));
             if (capture.statesDeliveryBefore(position) || (installed && !capture.namesOutbox())) {

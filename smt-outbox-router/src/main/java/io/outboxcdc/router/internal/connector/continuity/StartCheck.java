@@ -6,6 +6,7 @@ import io.outboxcdc.router.internal.connector.continuity.Decision.Fail;
 import io.outboxcdc.router.internal.connector.offset.StoredPosition;
 import io.outboxcdc.sql.internal.task.ConnectorOffset;
 import io.outboxcdc.sql.internal.task.GapRule;
+import io.outboxcdc.sql.internal.task.ShellCommand;
 import io.outboxcdc.sql.internal.task.SlotRow;
 import io.outboxcdc.sql.internal.task.TaskCode;
 import io.outboxcdc.sql.internal.task.TaskReason;
@@ -188,7 +189,7 @@ record StartCheck(
     static String recovery(StreamSettings settings) {
         return settings.embedded()
                 ? "the steps in docs/how-to/use-rabbitmq-or-nats.md#recover-a-slot"
-                : "outboxctl slot recover --connector " + settings.connector();
+                : ShellCommand.outboxctl("slot recover", settings.connector()).text();
     }
 
     static ConnectException failure(StreamSettings settings, Fail fail) {

@@ -7,6 +7,7 @@ import io.outboxcdc.router.internal.connector.continuity.Session;
 import io.outboxcdc.router.internal.connector.continuity.StreamSettings;
 import io.outboxcdc.router.internal.connector.delivery.StreamErrors;
 import io.outboxcdc.sql.internal.task.ListPosition;
+import io.outboxcdc.sql.internal.task.ShellCommand;
 import io.outboxcdc.sql.internal.task.TaskCode;
 import org.apache.kafka.connect.errors.ConnectException;
 import org.apache.kafka.connect.errors.RetriableException;
@@ -144,9 +145,8 @@ public final class ListPublisher implements AutoCloseable {
         // A list that names a dropped column is only outdated. Report a gap, so that the next recovery lists the rows
         // again. After an unreadable list, it reinserts them instead.
         TaskCode code = UNDEFINED_COLUMN.equals(error.getSQLState()) ? TaskCode.OFFSET_GAP : TaskCode.LIST_UNREADABLE;
-        return new ConnectException(code.message(
-                "Cannot read the recovery list of slot " + settings.slot() + ": " + StreamErrors.describe(error)
-                        + ". Fix that and restart the task, or run: outboxctl slot recover --connector "
-                        + settings.connector()));
+        return new ConnectException(code.message("Cannot read the recovery list of slot " + settings.slot() + ": "
+                + StreamErrors.describe(error) + ". Fix that and restart the task, or run: "
+                + ShellCommand.outboxctl("slot recover", settings.connector())));
     }
 }

@@ -6,6 +6,7 @@ import io.outboxcdc.router.internal.connector.continuity.ContinuityGuard;
 import io.outboxcdc.router.internal.connector.continuity.Session;
 import io.outboxcdc.router.internal.connector.continuity.StreamSettings;
 import io.outboxcdc.sql.internal.task.ListPosition;
+import io.outboxcdc.sql.internal.task.ShellCommand;
 import org.apache.kafka.common.utils.Utils;
 import org.apache.kafka.connect.errors.ConnectException;
 import org.apache.kafka.connect.source.SourceRecord;
@@ -122,9 +123,9 @@ final class ListReader implements AutoCloseable {
             // A row may only have got another key or partition, where the next recovery finds it.
             ContinuityGuard.markReplayPending(session, settings);
             LOG.warn(
-                    "LISTED_ROWS_GONE: {} rows were deleted or moved after the recovery listed them. Run: outboxctl slot recover --connector {}",
+                    "LISTED_ROWS_GONE: {} rows were deleted or moved after the recovery listed them. Run: {}",
                     gone,
-                    settings.connector());
+                    ShellCommand.outboxctl("slot recover", settings.connector()));
         }
         return batch;
     }
