@@ -124,7 +124,7 @@ public final class OutboxDatabase implements AutoCloseable {
                 "SELECT to_char(clock_timestamp() AT TIME ZONE 'UTC', 'YYYY-MM-DD\"T\"HH24:MI:SS.US\"Z\"')"));
         String position = Sql.text(
                 connection,
-                "SELECT (CASE WHEN pg_is_in_recovery() THEN pg_last_wal_replay_lsn() ELSE " + WalEnd.SQL
+                "SELECT (CASE WHEN pg_is_in_recovery() THEN pg_last_wal_replay_lsn() ELSE " + WalEnd.FOR_SLOTS
                         + " END)::text");
         long beforeXid = Sql.number(connection, "SELECT pg_snapshot_xmin(pg_current_snapshot())");
         List<String> published = new ArrayList<>();

@@ -127,7 +127,7 @@ public final class Arrivals implements AutoCloseable {
             throws SQLException, InterruptedException {
         long start = System.nanoTime();
         SqlTransactions.commitAndEnd(connection);
-        String position = Sql.text(connection, "SELECT " + WalEnd.SQL + "::text");
+        String position = Sql.text(connection, "SELECT " + WalEnd.FOR_SLOTS + "::text");
         String[] shards = new ShardReader(connection).slots(slots).toArray(String[]::new);
         Sql.execute(
                 connection,

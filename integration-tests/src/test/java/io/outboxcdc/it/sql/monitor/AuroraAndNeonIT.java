@@ -23,7 +23,7 @@ import static org.awaitility.Awaitility.await;
 class AuroraAndNeonIT extends WatchedDatabase {
 
     @Test
-    void theRelayIsWatchedOnAuroraWithoutLogicalReplication() throws Exception {
+    void theRelayIsWatchedAndReplaysOnAuroraWithoutLogicalReplication() throws Exception {
         create(Map.of("wal_level", "replica", "cluster_name", "aurora"));
         database.apply(SqlScripts.bundled()
                 .with("outbox.polling", "on")
@@ -41,6 +41,12 @@ class AuroraAndNeonIT extends WatchedDatabase {
 
         assertThat(status()).contains("Relay", "FAILING");
         await().atMost(SOON).untilAsserted(() -> assertThat(alerts()).contains("OutboxRelayVeryLate"));
+
+        database.run("UPDATE outbox SET published_at = now()");
+        Outboxctl.run(Map.of("JDBC_URL", database.url("postgres")), "replay", "--aggregate-type=order", "--yes")
+                .expect(0);
+        assertThat(database.query("SELECT id FROM outbox WHERE published_at IS NULL"))
+                .hasSize(1);
     }
 
     /** A substitute for the position would put every slot ahead of the WAL. */

@@ -12,5 +12,10 @@ public final class WalEnd {
                                ELSE 0 END
              FROM pg_current_wal_insert_lsn() AS lsn)""";
 
+    /** The same for a comparison with logical slots, and 0/0 on a server that cannot have one. Aurora then refuses the position. */
+    public static final String FOR_SLOTS = """
+            CASE WHEN current_setting('wal_level') = 'logical' OR EXISTS (SELECT FROM pg_replication_slots WHERE plugin <> '')
+                THEN %s ELSE '0/0' END""".formatted(SQL);
+
     private WalEnd() {}
 }
