@@ -84,13 +84,13 @@ public class InitCommandIT {
 
     @ParameterizedTest
     @CsvSource({"--kubernetes,kubernetes/connectors/connector.yml", "--broker=nats,application.properties"})
-    void everyConnectorRequiresTls(String option, String file, @TempDir Path folder) throws Exception {
+    void everyConnectorVerifiesTheServer(String option, String file, @TempDir Path folder) throws Exception {
         Outboxctl.run(Map.of(), "init", folder.toString(), option).expect(0);
 
         assertThat(Files.readAllLines(folder.resolve(file)))
                 .filteredOn(line -> line.matches(".*(sslmode|jdbc:postgresql).*"))
                 .isNotEmpty()
-                .allMatch(line -> line.matches(".*sslmode\\W+require\\W?"));
+                .allMatch(line -> line.matches(".*sslmode\\W+verify-full\\W?"));
     }
 
     @ParameterizedTest

@@ -65,6 +65,7 @@ class SwitchedServicesIT {
                 ALTER TABLE events OWNER TO dba;
                 SET ROLE dba;
                 """ + DocumentedBlocks.in(StockConnector.GUIDE, SECTION, "sql").get(0));
+        database.execute("ALTER ROLE outbox_monitor PASSWORD 'change-me'");
     }
 
     @AfterEach

@@ -10,6 +10,7 @@ import io.outboxcdc.router.internal.smt.route.Router;
 import io.outboxcdc.router.internal.smt.route.Verdict;
 import io.outboxcdc.sql.internal.task.ConnectorOffset;
 import io.outboxcdc.sql.internal.task.HoldPosition;
+import io.outboxcdc.sql.internal.task.ShellCommand;
 import io.outboxcdc.sql.internal.task.TaskCode;
 import io.outboxcdc.sql.internal.task.store.RowSecurity;
 import org.apache.kafka.connect.connector.ConnectRecord;
@@ -101,8 +102,9 @@ public final class TaskHolds {
     }
 
     private static String install(StreamSettings settings) {
-        return "outboxctl holds install --connector " + settings.connector() + " --login "
-                + settings.jdbc().getUser();
+        return ShellCommand.outboxctl("holds install", settings.connector())
+                .with("--login", settings.jdbc().getUser())
+                .text();
     }
 
     /** What the task would need to hold an aggregate; empty if it holds. */
