@@ -100,6 +100,7 @@ class ConnectorFileTest {
     void strimziAndPropertiesGiveTheSettingsOfTheJsonFile() throws IOException {
         Map<String, String> settings = ShippedConnector.read(Path.of(".."));
         settings.putAll(ShippedConnector.variables("OUTBOX_"));
+        settings.put("database.sslrootcert", "/mnt/database-ca/ca.crt");
         settings.put("producer.override.interceptor.classes", "");
         Properties properties = new Properties();
         properties.putAll(settings);
