@@ -8,7 +8,7 @@
 --
 -- The publication must exist before the slot, because decoding uses the publication as it was when each row was written.
 -- For the same reason, this script alters an existing publication and never recreates it.
--- An event trigger prevents dropping it: PostgreSQL 18 silently skips rows written without a publication.
+-- An event trigger prevents dropping it, or removing the outbox from it: rows written meanwhile would be silently skipped.
 -- If the installing role cannot create event triggers, the script warns and continues.
 --
 -- With shards there is one publication for each, named <publication>_1_of_4 and so on, whose row filter hashes aggregate_id.
@@ -209,7 +209,9 @@ BEGIN
                 AND membership IS NOT NULL AND NOT public.outbox_publication_changed(publication, compared_xid));
             -- SET TABLE would remove the other tables. Decoding sees both statements at once, at their commit.
             IF shared AND EXISTS (SELECT FROM pg_publication_rel WHERE prpubid = existing.oid AND prrelid = outbox_table) THEN
+                PERFORM set_config('outbox.allow_publication_drop', 'on', true);
                 EXECUTE format('ALTER PUBLICATION %I DROP TABLE %s', publication, outbox_table);
+                PERFORM set_config('outbox.allow_publication_drop', 'off', true);
             END IF;
             EXECUTE format('ALTER PUBLICATION %I %s TABLE %s %s %s', publication, CASE WHEN shared THEN 'ADD' ELSE 'SET' END,
                 outbox_table, wanted_list, 'WHERE (' || row_filter || ')');
@@ -239,8 +241,17 @@ BEGIN
             bool_or(object_type = 'table' AND address_names = member.address_names) AS outbox
         FROM pg_event_trigger_dropped_objects()) gone
     WHERE member.object_type = 'publication relation' AND member.address_names = ARRAY['public', 'outbox']
-      AND (gone.publication OR NOT gone.outbox) AND TG_TAG <> 'ALTER PUBLICATION';
+      AND (gone.publication OR NOT gone.outbox);
     IF NOT FOUND OR lower(current_setting('outbox.allow_publication_drop', true)) = 'on' THEN
+        RETURN;
+    END IF;
+    -- ALTER PUBLICATION may replace the outbox's entry, and may remove it while the polling relay publishes.
+    IF TG_TAG = 'ALTER PUBLICATION' AND EXISTS (
+        SELECT FROM pg_class t JOIN pg_namespace n ON n.oid = t.relnamespace
+        WHERE ARRAY[n.nspname::text, t.relname::text] = ARRAY['public', 'outbox']
+          AND (EXISTS (SELECT FROM pg_publication_rel JOIN pg_publication p ON p.oid = prpubid WHERE prrelid = t.oid AND pubname = publication)
+            OR EXISTS (SELECT FROM pg_attribute WHERE attrelid = t.oid AND attname = 'published_at' AND NOT atthasdef)))
+    THEN
         RETURN;
     END IF;
     -- Any pgoutput slot may use the publication, because clients name their publications only when they connect.
@@ -250,10 +261,14 @@ BEGIN
         RAISE EXCEPTION '% is refused: publication % publishes public.outbox, and a slot may read it: %', TG_TAG, publication, slots
             USING ERRCODE = 'object_in_use',
                   DETAIL = CASE WHEN is_dropped THEN 'It would drop the publication.'
+                      WHEN TG_TAG = 'ALTER PUBLICATION' THEN 'It would remove the outbox from the publication.'
                       ELSE 'It would drop a published column, which removes the outbox from the publication.' END ||
                       ' Events written afterwards would be skipped, and restoring the publication would not deliver them.',
                   HINT = CASE WHEN is_dropped
                       THEN 'To remove the pipeline, drop the slot first. If no slot reads this publication: '
+                          'SET outbox.allow_publication_drop = on.'
+                      WHEN TG_TAG = 'ALTER PUBLICATION'
+                      THEN 'If no slot reads this publication, or this transaction adds the outbox again before it writes an event: '
                           'SET outbox.allow_publication_drop = on.'
                       ELSE 'Apply 30_publication.sql with outbox.publish_created_at = on, drop the column, and apply the '
                           'script again as before.' END || ' See docs/how-to/recover-and-fail-over.md#after-a-dropped-publication.';

@@ -89,7 +89,7 @@ class DoctorCommandIT extends OnSharedPipeline {
                 .orElseThrow();
 
         Matcher action = Pattern.compile(
-                        "(ALTER|REVOKE) .*?;(?! ALTER)|(?<=run )outboxctl \\w+|(?<=Set )\\S+=\\w+|(?<=^Set it to |^Use |topics: Use )\\S+(?=\\.$)")
+                        "(ALTER|REVOKE|SET LOCAL) .*?;(?! ALTER)|(?<=run )outboxctl \\w+|(?<=Set )\\S+=\\w+|(?<=^Set it to |^Use |topics: Use )\\S+(?=\\.$)")
                 .matcher(fix);
         assertThat(action.find()).as(fix).isTrue();
         apply(

@@ -7,6 +7,7 @@ import io.outboxcdc.it.fixture.ConnectCalls;
 import io.outboxcdc.it.fixture.ConnectorVariant;
 import io.outboxcdc.it.fixture.OutboxRow;
 import io.outboxcdc.it.fixture.WatchedPipeline;
+import io.outboxcdc.it.sql.fixture.PublicationGuard;
 import io.outboxcdc.monitor.SlotMonitor;
 import io.outboxcdc.stack.OutboxPipeline;
 import io.outboxcdc.stack.StackProcess;
@@ -316,7 +317,7 @@ class SlotMonitorIT {
     @Test
     void aPublicationWithoutTheTableIsSeenAtOnce() {
         String columns = publishedColumns();
-        watched.execute("ALTER PUBLICATION outbox DROP TABLE public.outbox");
+        watched.execute(PublicationGuard.anyway("ALTER PUBLICATION outbox DROP TABLE public.outbox"));
         try {
             isSeenAtOnce(() -> true, "PUBLICATION_BROKEN", "does not contain table public.outbox");
             awaitTold("firing OutboxPublicationBroken");

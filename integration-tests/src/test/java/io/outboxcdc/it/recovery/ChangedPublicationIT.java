@@ -141,7 +141,7 @@ class ChangedPublicationIT extends OperatedPipeline {
     /** No sample can see this gap. */
     private void skipTwoEvents(String name) throws SQLException {
         outbox.execute(
-                "BEGIN; ALTER PUBLICATION %1$s DROP TABLE %1$s; %2$s; %3$s; ALTER PUBLICATION %1$s ADD TABLE %1$s; COMMIT"
+                "BEGIN; SET LOCAL outbox.allow_publication_drop = on; ALTER PUBLICATION %1$s DROP TABLE %1$s; %2$s; %3$s; ALTER PUBLICATION %1$s ADD TABLE %1$s; COMMIT"
                         .formatted(name, insert(name), insert(name)));
     }
 

@@ -46,7 +46,7 @@ class ExcludedRowsIT extends OperatedPipeline {
     private static final Duration SAMPLES = Duration.ofSeconds(45);
     private static final Pattern COMMAND =
             Pattern.compile("outboxctl ((?:stop|resume|restart|slot recover)(?: own| outbox)?(?: --connector \\w+)?)");
-    private static final Pattern STATEMENT = Pattern.compile("(?:ALTER|CREATE|SELECT) [^;]+;");
+    private static final Pattern STATEMENT = Pattern.compile("(?:ALTER|CREATE|SELECT|SET LOCAL) [^;]+;");
     private static final String SWAP = """
             BEGIN;
             CREATE TABLE copy (LIKE own INCLUDING ALL);
@@ -137,7 +137,7 @@ class ExcludedRowsIT extends OperatedPipeline {
     void theStepsAfterAChangedPublicationDeliverEveryEventInOrder(String name, String code, String change)
             throws Exception {
         deliver(name);
-        outbox.execute(change.startsWith("DROP") ? PublicationGuard.dropAnyway(name) : change);
+        outbox.execute(PublicationGuard.anyway(change));
         write(name);
 
         obey(name, code);

@@ -72,8 +72,10 @@ record PublicationChecks(Pipeline pipeline, Facts facts, String name) {
     private void table(CatalogTable table, Publication publication, boolean sharded, Findings out) {
         // A plain ADD TABLE would leave a shard without its filter.
         String add = sharded ? ShardChecks.REAPPLY : alter("ADD TABLE " + Findings.sql(table.id()));
-        String readd =
-                sharded ? add : "In one transaction: " + alter("DROP TABLE " + Findings.sql(table.id())) + " " + add;
+        String readd = sharded
+                ? add
+                : "In one transaction: SET LOCAL outbox.allow_publication_drop = on; "
+                        + alter("DROP TABLE " + Findings.sql(table.id())) + " " + add;
         if (!table.published()) {
             // In filtered mode the connector adds a newly captured table when it restarts.
             boolean added = pipeline.publicationAutocreateMode().equals("filtered")

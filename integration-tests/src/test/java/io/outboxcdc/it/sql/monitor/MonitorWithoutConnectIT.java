@@ -2,6 +2,7 @@ package io.outboxcdc.it.sql.monitor;
 
 import io.outboxcdc.it.fixture.TestMonitors;
 import io.outboxcdc.it.sql.fixture.EachPostgresVersion;
+import io.outboxcdc.it.sql.fixture.PublicationGuard;
 import io.outboxcdc.it.sql.fixture.TestDatabase;
 import io.outboxcdc.monitor.SlotMonitor;
 import io.outboxcdc.sql.PipelineNames;
@@ -55,7 +56,7 @@ class MonitorWithoutConnectIT extends EachPostgresVersion {
                     .contains("[slot.drop.on.stop]")
                     .doesNotContain("[snapshot.mode]", "[max_slot_wal_keep_size]");
 
-            database.run("ALTER PUBLICATION outbox DROP TABLE billing.events");
+            database.run(PublicationGuard.anyway("ALTER PUBLICATION outbox DROP TABLE billing.events"));
 
             await().atMost(SOON)
                     .untilAsserted(() -> assertThat(TestMonitors.detail(monitor.url())

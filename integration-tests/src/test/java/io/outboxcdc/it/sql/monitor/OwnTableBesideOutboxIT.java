@@ -4,6 +4,7 @@ import io.outboxcdc.health.read.PostgresReader;
 import io.outboxcdc.health.state.PublicationFacts;
 import io.outboxcdc.it.fixture.TestMonitors;
 import io.outboxcdc.it.sql.fixture.EachPostgresVersion;
+import io.outboxcdc.it.sql.fixture.PublicationGuard;
 import io.outboxcdc.pipeline.model.ExpectedSlot;
 import io.outboxcdc.pipeline.model.Pipeline;
 import io.outboxcdc.sql.SqlScripts;
@@ -36,7 +37,7 @@ class OwnTableBesideOutboxIT extends EachPostgresVersion {
     @Test
     void theSuppliedOutboxStillCountsForItsOwnSlot() throws SQLException {
         database.install(SqlScripts.bundled());
-        database.run("ALTER PUBLICATION outbox DROP TABLE outbox");
+        database.run(PublicationGuard.anyway("ALTER PUBLICATION outbox DROP TABLE outbox"));
 
         assertThat(read("outbox", "public.outbx").catalog().tables())
                 .anyMatch(table -> table.id().equals(TableName.parse("outbox")));

@@ -209,7 +209,9 @@ class SlotReadingIT extends EachPostgresVersion {
 
     @Test
     void everyWayToBreakThePublicationIsSeen() throws SQLException {
-        database.run("CREATE TABLE other (id int PRIMARY KEY)", "ALTER PUBLICATION outbox SET TABLE other");
+        database.run(
+                "CREATE TABLE other (id int PRIMARY KEY)",
+                PublicationGuard.anyway("ALTER PUBLICATION outbox SET TABLE other"));
         assertThat(state().cause()).contains("does not contain table public.outbox");
 
         database.run("ALTER PUBLICATION outbox SET TABLE outbox", "ALTER PUBLICATION outbox SET (publish = 'update')");

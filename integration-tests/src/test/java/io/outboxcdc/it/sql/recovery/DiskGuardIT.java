@@ -136,7 +136,7 @@ class DiskGuardIT extends EachPostgresVersion {
     @ParameterizedTest
     @CsvSource(delimiter = '|', textBlock = """
             CREATE ROLE purger; GRANT DELETE ON outbox TO purger | purger
-            ALTER PUBLICATION outbox DROP TABLE outbox           | publication outbox
+            SET outbox.allow_publication_drop = on; ALTER PUBLICATION outbox DROP TABLE outbox | publication outbox
             UPDATE outbox_slot SET connector_settings = NULL     | no record
             UPDATE outbox_slot SET receipt = NULL                | has read this slot
             """)

@@ -2,6 +2,7 @@ package io.outboxcdc.it.sql.recovery;
 
 import io.outboxcdc.it.fixture.ConnectorVariant;
 import io.outboxcdc.it.sql.fixture.EachPostgresVersion;
+import io.outboxcdc.it.sql.fixture.PublicationGuard;
 import io.outboxcdc.it.sql.fixture.TestDatabase;
 import io.outboxcdc.operations.recovery.RecoveryReadiness;
 import io.outboxcdc.pipeline.check.finding.Finding;
@@ -100,7 +101,7 @@ public class RecoveryReadinessIT extends EachPostgresVersion {
         database.apply();
         database.run(LOGIN);
 
-        database.run("ALTER PUBLICATION outbox DROP TABLE outbox");
+        database.run(PublicationGuard.anyway("ALTER PUBLICATION outbox DROP TABLE outbox"));
         assertThat(findings(Map.of())).extracting(Finding::code).doesNotContain("RECOVERY_REINSERTS");
 
         database.run("CREATE TABLE plain (LIKE outbox, PRIMARY KEY (id))");

@@ -233,7 +233,10 @@ class PlainRetentionIT extends EachPostgresVersion {
         upkeep.round();
         assertThat(database.one("SELECT outbox_slots_behind(NULL)")).isEqualTo("null");
 
-        database.run("ALTER PUBLICATION outbox DROP TABLE outbox", OLD, "ALTER PUBLICATION outbox ADD TABLE outbox");
+        database.run(
+                PublicationGuard.anyway("ALTER PUBLICATION outbox DROP TABLE outbox"),
+                OLD,
+                "ALTER PUBLICATION outbox ADD TABLE outbox");
         database.apply();
         upkeep.round();
 

@@ -4,6 +4,7 @@ import com.fasterxml.jackson.databind.ObjectMapper;
 import io.outboxcdc.it.fixture.PrintedAdvice;
 import io.outboxcdc.it.fixture.TestMonitors;
 import io.outboxcdc.it.sql.fixture.EachPostgresVersion;
+import io.outboxcdc.it.sql.fixture.PublicationGuard;
 import io.outboxcdc.it.sql.fixture.Upkeep;
 import io.outboxcdc.monitor.SlotMonitor;
 import org.junit.jupiter.api.BeforeEach;
@@ -186,7 +187,7 @@ class ScheduledUpkeepIT extends EachPostgresVersion {
             await().atMost(SOON).until(() -> metric(monitor, "database_up\\{database=\"test\"}") == 1);
             assertThat(alerts(monitor)).doesNotContain("OutboxEventsOwed");
 
-            database.run(fault, Upkeep.insertFrom(30));
+            database.run(PublicationGuard.anyway(fault), Upkeep.insertFrom(30));
             await().atMost(SOON).until(() -> alerts(monitor).contains(alert));
             database.run(repair);
 
@@ -203,7 +204,7 @@ class ScheduledUpkeepIT extends EachPostgresVersion {
     @ParameterizedTest
     @ValueSource(strings = {"action.keep=off", "database.test.slot.outbox.publication=misspelt"})
     void aMonitorWithoutPrivilegesOrWithTheWrongNameRecordsNothing(String setting) throws Exception {
-        database.run("ALTER PUBLICATION outbox DROP TABLE outbox");
+        database.run(PublicationGuard.anyway("ALTER PUBLICATION outbox DROP TABLE outbox"));
         try (SlotMonitor monitor = start(setting)) {
             await().atMost(SOON).until(() -> alerts(monitor).contains("OutboxPublicationBroken"));
         }

@@ -2,6 +2,7 @@ package io.outboxcdc.it.sql.retention;
 
 import io.outboxcdc.it.sql.fixture.EachPostgresVersion;
 import io.outboxcdc.it.sql.fixture.Events;
+import io.outboxcdc.it.sql.fixture.PublicationGuard;
 import io.outboxcdc.it.sql.fixture.TestDatabase;
 import io.outboxcdc.it.sql.fixture.Upkeep;
 import io.outboxcdc.pipeline.postgres.slot.ComparisonMark;
@@ -48,7 +49,7 @@ class UnpublishedRowsIT extends EachPostgresVersion {
         upkeep.round();
         assertPending(false);
 
-        database.run(fault, correction);
+        database.run(PublicationGuard.anyway(fault), correction);
         upkeep.round();
         assertPending(true);
 
@@ -62,7 +63,7 @@ class UnpublishedRowsIT extends EachPostgresVersion {
     @Test
     void retentionWaitsWhileThePublicationOmitsTheOutbox() throws Exception {
         Upkeep upkeep = Upkeep.of(database, "none");
-        database.run("ALTER PUBLICATION outbox DROP TABLE outbox", Events.INSERT);
+        database.run(PublicationGuard.anyway("ALTER PUBLICATION outbox DROP TABLE outbox"), Events.INSERT);
         String compared = database.one("SELECT compared_xid FROM outbox_slot");
 
         upkeep.round();
@@ -99,7 +100,7 @@ class UnpublishedRowsIT extends EachPostgresVersion {
         assertPending(false);
 
         database.run(
-                "ALTER PUBLICATION outbox DROP TABLE outbox",
+                PublicationGuard.anyway("ALTER PUBLICATION outbox DROP TABLE outbox"),
                 Events.INSERT,
                 "ALTER PUBLICATION outbox ADD TABLE outbox");
         database.apply(SqlScripts.inFolder(TestDatabase.SCRIPTS).with("outbox.publish_created_at", "off"));

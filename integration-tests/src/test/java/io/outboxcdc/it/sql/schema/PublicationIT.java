@@ -8,13 +8,17 @@ import io.outboxcdc.it.sql.fixture.TestDatabase;
 import io.outboxcdc.sql.SqlScripts;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
 
 import java.sql.Connection;
 import java.sql.SQLException;
 import java.util.List;
+import java.util.Objects;
 
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
+import static org.assertj.core.api.Assertions.catchThrowable;
 import static org.assertj.core.api.Assumptions.assumeThat;
 
 @Tag("ci")
@@ -63,6 +67,55 @@ class PublicationIT extends EachPostgresVersion {
 
         database.run(Events.INSERT);
         assertThat(database.insertsInSlot()).isOne();
+    }
+
+    @ParameterizedTest
+    @ValueSource(strings = {"DROP TABLE outbox", "SET TABLE other"})
+    void theOutboxCannotBeRemovedFromIt(String change) throws SQLException {
+        database.apply();
+        database.run("CREATE TABLE other (id int PRIMARY KEY)");
+        String alter = "ALTER PUBLICATION outbox " + change;
+
+        assertThatThrownBy(() -> database.run(alter))
+                .hasMessageContaining(REFUSED)
+                .hasMessageContaining("SET outbox.allow_publication_drop = on");
+        database.run(Events.INSERT);
+        assertThat(database.insertsInSlot()).isOne();
+
+        database.run(PublicationGuard.anyway(alter));
+        assertThat(database.query("SELECT tablename FROM pg_publication_tables"))
+                .doesNotContain("outbox");
+    }
+
+    @Test
+    void changesThatKeepTheOutboxPublishedAreAllowed() throws SQLException {
+        database.apply();
+
+        database.run(
+                "CREATE TABLE other (id int PRIMARY KEY)",
+                "ALTER PUBLICATION outbox SET TABLE outbox, other",
+                "ALTER PUBLICATION outbox DROP TABLE other",
+                Events.INSERT);
+
+        assertThat(database.insertsInSlot()).isOne();
+    }
+
+    @Test
+    void theScriptReplacesTheColumnsOfASharedPublicationAndLeavesItGuarded() throws SQLException {
+        database.apply();
+        database.run(
+                "CREATE TABLE other (id int PRIMARY KEY)",
+                "ALTER PUBLICATION outbox ADD TABLE other",
+                "ALTER TABLE outbox ADD tenant text");
+        String script = Objects.requireNonNull(SqlScripts.bundled().texts().get("30_publication.sql"));
+
+        database.run("BEGIN", script);
+        String published = columns();
+        Throwable refusal = catchThrowable(() -> database.run("DROP PUBLICATION outbox"));
+        database.run("ROLLBACK");
+
+        assertThat(published).isEqualTo(version.isAtLeast(15) ? LEAN + ",tenant" : "all");
+        assertThat(refusal).hasMessageContaining(REFUSED);
     }
 
     @Test
@@ -196,7 +249,7 @@ class PublicationIT extends EachPostgresVersion {
         database.apply();
         database.run(
                 "ALTER PUBLICATION outbox SET (publish = 'update, delete', publish_via_partition_root = false)",
-                "ALTER PUBLICATION outbox DROP TABLE outbox");
+                PublicationGuard.anyway("ALTER PUBLICATION outbox DROP TABLE outbox"));
 
         database.apply();
 
@@ -280,7 +333,7 @@ class PublicationIT extends EachPostgresVersion {
         database.run("ALTER PUBLICATION outbox SET TABLE outbox WHERE (aggregate_type = 'Order')");
         assertThatThrownBy(database::apply).hasMessageContaining("it has the row filter WHERE (aggregate_type = ");
 
-        database.run("ALTER PUBLICATION outbox SET TABLES IN SCHEMA public");
+        database.run(PublicationGuard.anyway("ALTER PUBLICATION outbox SET TABLES IN SCHEMA public"));
         assertThatThrownBy(database::apply).hasMessageContaining("it publishes all tables of schema public");
     }
 

@@ -1,6 +1,7 @@
 package io.outboxcdc.it.sql.shards;
 
 import io.outboxcdc.it.sql.fixture.EachPostgresVersion;
+import io.outboxcdc.it.sql.fixture.PublicationGuard;
 import io.outboxcdc.it.sql.fixture.ShardedDatabase;
 import io.outboxcdc.it.sql.fixture.Upkeep;
 import io.outboxcdc.pipeline.model.Shard;
@@ -110,7 +111,7 @@ class ShardsIT extends EachPostgresVersion {
     void aFaultOfAnotherShardIsAnError(String finding, String fault) throws SQLException {
         database.install(scripts(2));
 
-        database.run(fault);
+        database.run(PublicationGuard.anyway(fault));
 
         assertThat(sharded.findings("outbox_1_of_2")).containsExactly("ERROR " + finding);
     }
