@@ -52,7 +52,7 @@ public record OutboxProperties(
         ALWAYS,
         /** None, for applications that lock their aggregates themselves. */
         NEVER,
-        /** As {@link #TYPED}, unless commit timestamps or the polling relay's trigger record the commit order. */
+        /** As {@link #ALWAYS}, unless commit timestamps or the polling relay's trigger record the commit order. */
         AUTO
     }
 

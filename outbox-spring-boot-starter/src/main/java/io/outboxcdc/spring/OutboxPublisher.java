@@ -72,12 +72,8 @@ public class OutboxPublisher {
     UUID publishTyped(Object source, OutboxEvent event) {
         return inTransaction((transaction, connection) -> {
             EventOrigins.beforeWrite(transaction, source);
-            boolean locking = switch (lock) {
-                case AUTO -> !server.of(connection, outbox.table()).recordsCommitOrder();
-                case TYPED, ALWAYS -> true;
-                case NEVER -> false;
-            };
-            return append(transaction, connection, List.of(event), locking).get(0);
+            return append(transaction, connection, List.of(event), /* typed= */ true)
+                    .get(0);
         });
     }
 
@@ -108,8 +104,7 @@ public class OutboxPublisher {
 
     /** Publishes events in order, in one round trip, and returns their ids. Throws as {@link #publish(OutboxEvent)} does. */
     public List<UUID> publishAll(List<OutboxEvent> events) {
-        return inTransaction((transaction, connection) ->
-                append(transaction, connection, events, lock == OutboxProperties.Lock.ALWAYS));
+        return inTransaction((transaction, connection) -> append(transaction, connection, events, /* typed= */ false));
     }
 
     /**
@@ -129,8 +124,14 @@ public class OutboxPublisher {
     }
 
     private List<UUID> append(
-            ConnectionHolder transaction, Connection connection, List<OutboxEvent> events, boolean locking)
+            ConnectionHolder transaction, Connection connection, List<OutboxEvent> events, boolean typed)
             throws SQLException {
+        boolean locking = switch (lock) {
+            case AUTO -> !server.of(connection, outbox.table()).recordsCommitOrder();
+            case TYPED -> typed;
+            case ALWAYS -> true;
+            case NEVER -> false;
+        };
         if (!locking && !outbox.locksAggregates()) {
             return outbox.append(connection, events);
         }

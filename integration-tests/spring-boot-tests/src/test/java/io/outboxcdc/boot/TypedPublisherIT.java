@@ -182,7 +182,7 @@ class TypedPublisherIT {
     }
 
     @ParameterizedTest
-    @CsvSource({"auto, 2", "typed, 2", "always, 3", "never, 1"})
+    @CsvSource({"auto, 3", "typed, 2", "always, 3", "never, 1"})
     void thePropertyChoosesWhichEventsLock(String lock, int locks) {
         DataSource source = context.getBean(DataSource.class);
         starter()
