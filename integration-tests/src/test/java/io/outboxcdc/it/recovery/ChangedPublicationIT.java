@@ -5,6 +5,7 @@ import io.outboxcdc.it.fixture.ConnectCalls;
 import io.outboxcdc.it.fixture.ConnectorVariant;
 import io.outboxcdc.it.fixture.OperatedPipeline;
 import io.outboxcdc.it.fixture.Outboxctl;
+import io.outboxcdc.it.fixture.PrintedAdvice;
 import io.outboxcdc.it.fixture.TestMonitors;
 import io.outboxcdc.it.fixture.TestStacks;
 import io.outboxcdc.monitor.SlotMonitor;
@@ -122,6 +123,31 @@ class ChangedPublicationIT extends OperatedPipeline {
         run(0, "maintain --connector outbox");
         assertThat(isRetentionSuspended()).isFalse();
         assertThat(arrived()).containsExactlyInAnyOrderElementsOf(written);
+    }
+
+    @ParameterizedTest
+    @ValueSource(booleans = {false, true})
+    void aMonitorWithoutSelectNamesTheGrantWithWhichItDecides(boolean skips) throws Exception {
+        outbox.execute("REVOKE ALL ON own FROM outbox_monitor");
+        deliver(OWN);
+        try (SlotMonitor monitor = startMonitor(OWN)) {
+            awaitVerdict(monitor, "HEALTHY");
+            if (skips) {
+                skipTwoEvents(OWN);
+            } else {
+                recreateInOneTransaction(OWN);
+            }
+            deliver(OWN);
+
+            String status = await().atMost(SOON)
+                    .until(() -> TestMonitors.page(monitor.url(), "api/status"), page -> page.contains("denied"));
+            outbox.execute(new PrintedAdvice("", status).first("(GRANT SELECT [^;]+);"));
+
+            awaitVerdict(monitor, skips ? "FAILING" : "HEALTHY");
+        } finally {
+            outbox.execute("GRANT SELECT ON own TO outbox_monitor");
+            obey("outboxctl slot recover --connector own");
+        }
     }
 
     @Test
