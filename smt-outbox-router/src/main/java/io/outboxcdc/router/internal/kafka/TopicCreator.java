@@ -40,17 +40,9 @@ public record TopicCreator(Admin admin, Duration timeout) {
     /** Creates the topic, unless it exists. */
     public void create(TopicPlan plan) throws ExecutionException, InterruptedException {
         try {
-            Map<String, String> settings = plan.chosen().containsKey(TopicPlan.REPLICAS)
-                    ? plan.chosen()
-                    : withReplicas(plan.name(), plan.chosen());
-            for (Map.Entry<String, String> entry : plan.defaults().entrySet()) {
-                Map<String, String> extended = with(settings, entry.getKey(), entry.getValue());
-                if (isAllowed(plan.name(), extended)) {
-                    settings = extended;
-                }
+            if (plan.chosen().containsKey(TopicPlan.REPLICAS) || !createReplicated(plan)) {
+                createWithDefaults(plan, plan.chosen());
             }
-            request(plan.name(), settings, false).all().get();
-            LOG.info("Created topic {} with {}", plan.name(), settings);
         } catch (ExecutionException e) {
             if (!(e.getCause() instanceof TopicExistsException)) {
                 throw e;
@@ -58,19 +50,35 @@ public record TopicCreator(Admin admin, Duration timeout) {
         }
     }
 
-    /** The cluster lists only its running brokers, so a dry run decides whether it has enough. */
-    private Map<String, String> withReplicas(String topic, Map<String, String> settings)
+    private void createWithDefaults(TopicPlan plan, Map<String, String> required)
             throws ExecutionException, InterruptedException {
+        Map<String, String> settings = required;
+        for (Map.Entry<String, String> entry : plan.defaults().entrySet()) {
+            Map<String, String> extended = with(settings, entry.getKey(), entry.getValue());
+            if (isAllowed(plan.name(), extended)) {
+                settings = extended;
+            }
+        }
+        request(plan.name(), settings, false).all().get();
+        LOG.info("Created topic {} with {}", plan.name(), settings);
+    }
+
+    /**
+     * Returns false unless the cluster takes more replicas than its default. It lists only its running brokers, so its refusal
+     * decides whether it has enough. Redpanda refuses only the real request, and not the dry run.
+     */
+    private boolean createReplicated(TopicPlan plan) throws ExecutionException, InterruptedException {
         int running = admin.describeCluster(new DescribeClusterOptions().timeoutMs((int) timeout.toMillis()))
                 .nodes()
                 .get()
                 .size();
-        int ofBrokers = defaultReplicas(topic, settings);
+        int ofBrokers = defaultReplicas(plan.name(), plan.chosen());
         for (int replicas = TopicPlan.DURABLE_REPLICAS; replicas > ofBrokers; replicas--) {
-            Map<String, String> replicated = with(settings, TopicPlan.REPLICAS, String.valueOf(replicas));
+            Map<String, String> replicated = with(plan.chosen(), TopicPlan.REPLICAS, String.valueOf(replicas));
             try {
-                if (isAllowed(topic, replicated)) {
-                    return replicated;
+                if (isAllowed(plan.name(), replicated)) {
+                    createWithDefaults(plan, replicated);
+                    return true;
                 }
             } catch (ExecutionException e) {
                 boolean smallCluster = e.getCause() instanceof InvalidReplicationFactorException && running < replicas;
@@ -79,7 +87,7 @@ public record TopicCreator(Admin admin, Duration timeout) {
                 }
             }
         }
-        return settings;
+        return false;
     }
 
     /** The brokers' default, or 1 if a policy refuses it, or they show it only with DescribeConfigs. */
