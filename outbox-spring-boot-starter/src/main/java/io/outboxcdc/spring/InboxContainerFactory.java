@@ -54,6 +54,7 @@ final class InboxContainerFactory extends ConcurrentKafkaListenerContainerFactor
         this.config = new HashMap<>(consumers.getConfigurationProperties());
         config.putAll(ListenerRules.REQUIRED);
         config.putIfAbsent(ConsumerConfig.AUTO_OFFSET_RESET_CONFIG, "earliest");
+        config.putIfAbsent(ConsumerConfig.ALLOW_AUTO_CREATE_TOPICS_CONFIG, "false");
         ConsumerFactory<byte[], byte[]> raw =
                 new DefaultKafkaConsumerFactory<>(config, new ByteArrayDeserializer(), new ByteArrayDeserializer());
         applicationConsumers.getListeners().forEach(raw::addListener);

@@ -105,8 +105,6 @@ public final class ConsumeCommand implements Callable<Integer> {
                 InboxConsumer.builder(CONSUMER, pool, new CustomerCounts()).topics(CustomerCounts.TOPIC);
         builder.kafka(ConsumerConfig.SESSION_TIMEOUT_MS_CONFIG, SESSION_MILLIS);
         client.forEach((name, value) -> builder.kafka(name.toString(), value));
-        // An automatically created topic would lack the connector's partition count.
-        builder.kafka(ConsumerConfig.ALLOW_AUTO_CREATE_TOPICS_CONFIG, "false");
         InboxConsumer consumer = builder.build();
         CompletableFuture<Void> running =
                 CompletableFuture.runAsync(consumer, work -> new Thread(work, CONSUMER).start());

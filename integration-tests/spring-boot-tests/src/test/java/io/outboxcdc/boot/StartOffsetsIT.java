@@ -43,6 +43,29 @@ class StartOffsetsIT extends ListenerFixture {
         }
     }
 
+    static class LaterOrders extends Recording {
+        @KafkaListener(
+                topics = {TOPIC, TOPIC + "-later"},
+                containerFactory = INBOX)
+        void on(Unannotated event, @Header("eventType") String type) {
+            effect(event.item());
+        }
+    }
+
+    @Test
+    void aListenerWaitsForItsTopicInsteadOfCreatingIt() throws Exception {
+        start(LaterOrders.class);
+        place("k", "first");
+        awaitEffects("first");
+        try (Admin admin = Admin.create(Map.of("bootstrap.servers", servers))) {
+            assertThat(admin.listTopics().names().get()).doesNotContain(topic + "-later");
+        }
+
+        placeIn(topic + "-later", 0, "later");
+
+        awaitEffects("first", "later");
+    }
+
     @Test
     @Tag("ci")
     void aListenerReadsNewPartitionsAndTopicsFromTheirStart(CapturedOutput log) {

@@ -36,6 +36,24 @@ class InboxConsumerIT extends ConsumerFixture {
         assertThat(stack.keysOutOfOrder(name)).isEmpty();
     }
 
+    /** Kafka would create it with the brokers' defaults, such as one replica. */
+    @Test
+    void aConsumerWaitsForItsTopicInsteadOfCreatingIt() throws Exception {
+        String later = name + "-later";
+        send(1, 1);
+        try (Running consumer = consume(new Effects(name), builder -> builder.topics(name, later))) {
+            awaitEffects(1);
+            assertThat(stack.admin().listTopics().names().get()).doesNotContain(later);
+
+            stack.createTopic(later, 1);
+            stack.send(later, "other", 1);
+            stack.flush();
+
+            awaitEffects(2);
+            assertThat(consumer.isAlive()).isTrue();
+        }
+    }
+
     @Test
     void aRedeliveredMessageHasNoSecondEffect() throws Exception {
         send(10, 10);

@@ -38,11 +38,15 @@ final class ConsumerSettings {
         return problems;
     }
 
-    /** By default, the group id is the consumer's name, and a new group starts at the earliest offset. */
+    /**
+     * By default, the group id is the consumer's name, and a new group starts at the earliest offset. A subscription creates no
+     * topic, which would get the brokers' replicas and partitions instead of the publisher's.
+     */
     static Map<String, Object> forConsumer(Map<String, Object> given, String consumer) {
         Map<String, Object> settings = new HashMap<>();
         settings.put(ConsumerConfig.GROUP_ID_CONFIG, consumer);
         settings.put(ConsumerConfig.AUTO_OFFSET_RESET_CONFIG, "earliest");
+        settings.put(ConsumerConfig.ALLOW_AUTO_CREATE_TOPICS_CONFIG, "false");
         settings.putAll(given);
         settings.putAll(FIXED);
         if (startsAtEnd(given)) {
