@@ -116,7 +116,7 @@ $shape$;
 
 -- Message ids are text, because other producers do not always use UUIDs. The "C" collation compares bytes, which is
 -- fast and gives the same order on every server. Ids from a sequence recur in other services, so topics lists where the id was
--- claimed. NULL stands for every topic.
+-- claimed: each topic, and TOPIC/LANE for each of its keys. NULL stands for every topic, and a topic without lanes for every key.
 CREATE TABLE IF NOT EXISTS public.inbox (
     consumer   text COLLATE "C" NOT NULL,
     message_id text COLLATE "C" NOT NULL,
@@ -147,7 +147,7 @@ CREATE TABLE IF NOT EXISTS public.inbox_message (
     next_attempt_at  timestamptz      NOT NULL DEFAULT now(),
     last_error       text,
     PRIMARY KEY (seq),
-    CONSTRAINT inbox_message_id_once UNIQUE (consumer, message_id, topic),
+    CONSTRAINT inbox_message_id_once UNIQUE (consumer, message_id, lane),
     CONSTRAINT inbox_message_state CHECK (state IN ('waiting', 'parked'))
 );
 
@@ -180,9 +180,10 @@ BEGIN
         ALTER TABLE public.inbox_offset ADD group_id text, ADD newest_time bigint;
     END IF;
     IF EXISTS (SELECT FROM pg_constraint
-            WHERE conrelid = 'public.inbox_message'::regclass AND conname = 'inbox_message_id_once' AND cardinality(conkey) = 2) THEN
+            WHERE conrelid = 'public.inbox_message'::regclass AND conname = 'inbox_message_id_once'
+              AND pg_get_constraintdef(oid) !~ 'lane') THEN
         ALTER TABLE public.inbox_message DROP CONSTRAINT inbox_message_id_once,
-            ADD CONSTRAINT inbox_message_id_once UNIQUE (consumer, message_id, topic);
+            ADD CONSTRAINT inbox_message_id_once UNIQUE (consumer, message_id, lane);
     END IF;
 END
 $columns$;

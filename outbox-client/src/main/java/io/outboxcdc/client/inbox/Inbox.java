@@ -40,19 +40,27 @@ public final class Inbox {
             ON CONFLICT DO NOTHING RETURNING message_id""";
 
     /**
-     * As {@link #CLAIM_ALL}, with a topic for each id, or an empty one. Events with one id share a row, which lists their topics. A
-     * row without topics stands for all, so claims with and without a topic match each other.
+     * As {@link #CLAIM_ALL}, for {@link Claim}s. Events with one id share a row, which lists their topics and lanes. A row without
+     * topics stands for all topics, and a topic without lanes for all its keys, so the claims of other clients match too.
      */
     private static final String CLAIM_IN_TOPICS = """
             INSERT INTO %s AS stored (consumer, message_id, topics)
-            SELECT ?, id, nullif(ARRAY[topic], '{""}') FROM %s AS asked (id, topic) WHERE %s ORDER BY id
+            SELECT ?, id, nullif(ARRAY[topic, lane], '{"",""}') FROM %s AS asked (id, topic, lane) WHERE %s ORDER BY id
             ON CONFLICT (consumer, message_id) DO UPDATE SET topics = stored.topics || excluded.topics, claimed_at = now()
-            WHERE NOT stored.topics @> excluded.topics RETURNING message_id""";
+            WHERE NOT stored.topics @> excluded.topics AND (excluded.topics[1] <> ALL (stored.topics)
+                OR EXISTS (SELECT FROM unnest(stored.topics) AS lane WHERE starts_with(lane, excluded.topics[1] || '/')))
+            RETURNING message_id""";
 
-    private static final String RELEASE =
-            "DELETE FROM %s WHERE consumer = ? AND message_id = ? AND (topics IS NULL OR topics = ARRAY[?::text])";
-    private static final String RELEASE_TOPIC =
-            "UPDATE %s SET topics = array_remove(topics, ?::text) WHERE consumer = ? AND message_id = ?";
+    private static final String RELEASE = """
+            DELETE FROM %s WHERE consumer = ? AND message_id = ? AND (topics IS NULL OR topics <@ ARRAY[?::text, ?::text])""";
+
+    /** Removes the lane, and with its last lane the topic. */
+    private static final String RELEASE_LANE = """
+            UPDATE %s SET topics = CASE
+                WHEN EXISTS (SELECT FROM unnest(topics) AS other WHERE other <> lane AND starts_with(other, topic || '/'))
+                THEN array_remove(topics, lane) ELSE array_remove(array_remove(topics, lane), topic) END
+            FROM (VALUES (?, ?, ?::text, ?::text)) AS released (name, id, topic, lane)
+            WHERE consumer = name AND message_id = id""";
 
     private final String consumer;
     private final TableName table;
@@ -153,7 +161,8 @@ public final class Inbox {
                     .toList();
             ParameterRows<Claim> asked = new ParameterRows<>(List.copyOf(byId.values()))
                     .column("text", Claim::id)
-                    .column("text", Claim::topic);
+                    .column("text", Claim::topic)
+                    .column("text", Claim::lane);
             statements.query(
                     CLAIM_IN_TOPICS.formatted(table.sql(), asked.sql(), DURABLE_COMMIT),
                     asked.values(List.of(consumer), List.of()),
@@ -170,11 +179,11 @@ public final class Inbox {
      * @param connection the handler's connection
      */
     public void release(Connection connection, InboxMessage message) throws SQLException {
-        List<Object> key = List.of(consumer, message.id(), message.topic());
-        List<Object> topicFirst = List.of(message.topic(), consumer, message.id());
+        Claim claim = Claim.of(message);
+        List<Object> key = List.of(consumer, claim.id(), claim.topic(), claim.lane());
         IndexPlans.around(new RoundTrip()
                         .add(RELEASE.formatted(table.sql()), key, executed -> {})
-                        .add(RELEASE_TOPIC.formatted(table.sql()), topicFirst, executed -> {}))
+                        .add(RELEASE_LANE.formatted(table.sql()), key, executed -> {}))
                 .run(connection);
     }
 

@@ -13,7 +13,7 @@ import java.util.UUID;
  * A consumed Kafka record. The arrays are not copied, so do not modify them.
  *
  * @param id the deduplication key: the {@code id} header, or else topic, partition and offset. Unless it is a generated UUID,
- *     it identifies an event only within its topic
+ *     it identifies an event only together with its topic and key
  * @param time the record timestamp
  * @param key the aggregate id of an outbox event; messages with the same topic and key keep their order
  * @param value null for a tombstone

@@ -23,6 +23,9 @@ class InboxClaimsIT extends InboxFixture {
 
     private static final MessageHandler HANDLE = (connection, message) ->
             effect(BILLING, message.topic() + " " + message.id()).apply(connection);
+    private static final MessageHandler HANDLE_KEY =
+            (connection, message) -> effect(BILLING, message.keyText().orElseThrow() + " " + message.id())
+                    .apply(connection);
     private static final MessageHandler FAIL = (connection, message) -> {
         throw new IllegalStateException("unreadable");
     };
@@ -44,6 +47,48 @@ class InboxClaimsIT extends InboxFixture {
         handleStored(HANDLE);
 
         assertThat(effects()).containsExactly("invoices 1", "orders 1");
+    }
+
+    @Test
+    void equalIdsOfTwoKeysInOneTopicAreTwoEventsUnlessTheyAreRandom() throws Exception {
+        for (String id : List.of("1", RANDOM_ID)) {
+            receiveKeys(HANDLE_KEY, id, "a", "b", "a", "b");
+        }
+
+        assertThat(effects()).containsExactly("a 1", "a " + RANDOM_ID, "b 1");
+    }
+
+    @Test
+    void failedMessagesOfTwoKeysWithOneIdAreBothKept() throws Exception {
+        receiveKeys(FAIL, "1", "a", "b");
+
+        WaitingMessages.of(consumer, "billing").retry("1");
+        handleStored(HANDLE_KEY);
+
+        assertThat(effects()).containsExactly("a 1", "b 1");
+    }
+
+    @Test
+    void skippingAMessageKeepsTheClaimOfAnotherKey() throws Exception {
+        receiveKeys(HANDLE_KEY, "1", "a");
+        receiveKeys(BILLING::release, "1", "b");
+
+        receiveKeys(HANDLE_KEY, "1", "a", "b");
+
+        assertThat(effects()).containsExactly("a 1", "b 1");
+    }
+
+    /** Clients before 0.13.0 claim an id for a whole topic, and look only for its name. */
+    @Test
+    void claimsWithAndWithoutAKeyMatchEachOther() throws Exception {
+        database.run("INSERT INTO inbox (consumer, message_id, topics) VALUES ('billing', '1', '{orders}')");
+        receive(HANDLE, "1", "invoices");
+        receiveKeys(HANDLE_KEY, "1", "a");
+        receiveKeys(HANDLE_KEY, "2", "a");
+
+        assertThat(effects()).containsExactly("a 2", "invoices 1");
+        assertThat(database.query("SELECT message_id FROM inbox WHERE topics @> '{orders}' ORDER BY 1"))
+                .containsExactly("1", "2");
     }
 
     /** Earlier clients and consumers in other languages claim an id without a topic, as {@code deliver} does. */
@@ -107,10 +152,20 @@ class InboxClaimsIT extends InboxFixture {
 
     private void receive(MessageHandler handler, String id, String... topics) throws SQLException {
         for (String topic : topics) {
-            ConsumerRecord<byte[], byte[]> record = new ConsumerRecord<>(topic, 0, 0, new byte[1], new byte[1]);
-            record.headers().add("id", id.getBytes(UTF_8));
-            InboxReceiver.of(consumer, BILLING, RetryPolicy.forever(), handler).receive(record);
+            receiveRecord(handler, id, topic, "key");
         }
+    }
+
+    private void receiveKeys(MessageHandler handler, String id, String... keys) throws SQLException {
+        for (String key : keys) {
+            receiveRecord(handler, id, "orders", key);
+        }
+    }
+
+    private void receiveRecord(MessageHandler handler, String id, String topic, String key) throws SQLException {
+        ConsumerRecord<byte[], byte[]> record = new ConsumerRecord<>(topic, 0, 0, key.getBytes(UTF_8), new byte[1]);
+        record.headers().add("id", id.getBytes(UTF_8));
+        InboxReceiver.of(consumer, BILLING, RetryPolicy.forever(), handler).receive(record);
     }
 
     private void handleStored(MessageHandler handler) throws SQLException {
