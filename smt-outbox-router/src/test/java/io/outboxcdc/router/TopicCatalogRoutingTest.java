@@ -15,6 +15,7 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 
 import java.util.HashMap;
+import java.util.HashSet;
 import java.util.Map;
 import java.util.Set;
 import java.util.stream.IntStream;
@@ -32,6 +33,7 @@ class TopicCatalogRoutingTest {
 
     private final Map<String, TopicLimits> topics = new HashMap<>();
     private final Map<String, TopicLimits> justChanged = new HashMap<>();
+    private final Set<String> written = new HashSet<>();
 
     @BeforeEach
     void bind() {
@@ -39,6 +41,11 @@ class TopicCatalogRoutingTest {
             @Override
             public Set<String> names() {
                 return Set.copyOf(topics.keySet());
+            }
+
+            @Override
+            public Set<String> written() {
+                return written;
             }
 
             @Override
@@ -80,8 +87,9 @@ class TopicCatalogRoutingTest {
     }
 
     @Test
-    void theCapCountsExistingEventTopicsAndNeverRejectsOne() {
+    void theCapCountsTheConnectorsEarlierEventTopicsAndNeverRejectsOne() {
         Set.of(ORDERS, DEAD_LETTERS, "unrelated").forEach(topic -> topics.put(topic, STRICT));
+        written.addAll(topics.keySet());
         RouterUnderTest router = RouterUnderTest.asShipped("route.topic.max.count", "3");
 
         for (int i = 0; i < 2_000; i++) {
@@ -99,6 +107,7 @@ class TopicCatalogRoutingTest {
     @CsvSource({"outbox.event., 1, 99", "outbox.event., 100, 0", "outbox.event., 150, 100", "'', 1, 300"})
     void byDefaultAFloodStopsWhereTopicsCanBeCounted(String prefix, int existing, int created) {
         IntStream.range(0, existing).forEach(n -> topics.put(prefix + "old" + n, TopicLimits.UNKNOWN));
+        written.addAll(topics.keySet());
         RouterUnderTest router = RouterUnderTest.asShipped("route.topic.replacement", prefix + "${routedByValue}");
 
         IntStream.range(0, created)
@@ -109,6 +118,37 @@ class TopicCatalogRoutingTest {
             router.refuse(ofType("more"), DeadLetterReason.TOO_MANY_TOPICS);
         }
         assertThat(router.route(ofType("old0")).topic()).isEqualTo(prefix + "old0");
+    }
+
+    @Test
+    void topicsThatOthersCreatedLeaveTheLimitUnused() {
+        IntStream.range(0, 150).forEach(n -> topics.put("outbox.event.old" + n, TopicLimits.UNKNOWN));
+        RouterUnderTest router = RouterUnderTest.asShipped();
+
+        IntStream.range(0, 150).forEach(n -> router.route(ofType("old" + n)));
+        IntStream.range(0, 101).forEach(n -> router.route(ofType("new" + n)));
+
+        assertThat(router.counts.countOf(DeadLetterReason.TOO_MANY_TOPICS)).isEqualTo(1);
+    }
+
+    @Test
+    void noTopicCountsUntilKafkaHasListedThem() {
+        RouterUnderTest router = RouterUnderTest.asShipped();
+
+        IntStream.range(0, 150).forEach(n -> router.route(ofType("old" + n)));
+
+        assertThat(router.counts.countOf(DeadLetterReason.TOO_MANY_TOPICS)).isZero();
+    }
+
+    @Test
+    void aDeletedTopicNoLongerCounts() {
+        written.add("outbox.event.deleted");
+        topics.put(DEAD_LETTERS, STRICT);
+
+        assertThat(RouterUnderTest.asShipped("route.topic.max.count", "1")
+                        .route(aRow())
+                        .topic())
+                .isEqualTo(ORDERS);
     }
 
     @Test

@@ -110,11 +110,11 @@ class RejectedRowsIT extends OnSharedPipeline {
 
         assertThat(topics.names())
                 .filteredOn(topic -> topic.startsWith("flood."))
-                .containsExactlyInAnyOrder("flood.Order", "flood.t1", "flood.t2");
+                .containsExactlyInAnyOrder("flood.Order", "flood.t1", "flood.t2", "flood.t3");
         await().atMost(SOON)
                 .untilAsserted(() -> assertThat(topics.records("flood-dead"))
                         .extracting(letter -> Topics.header(letter, "outbox.error.reason"))
-                        .hasSize(1_998)
+                        .hasSize(1_997)
                         .containsOnly("TOO_MANY_TOPICS"));
     }
 

@@ -13,7 +13,10 @@ import java.util.Set;
 import java.util.regex.Pattern;
 import java.util.stream.Collectors;
 
-/** Decides whether an event may create a topic, given the cluster's topics and those used since the start. Thread-safe. */
+/**
+ * Decides whether an event may create a topic. Only the connector's own topics count towards the limit, because those of consumers
+ * and other services can have similar names. Thread-safe.
+ */
 final class TopicAdmission {
 
     /**
@@ -25,27 +28,28 @@ final class TopicAdmission {
     private static final int DEFAULT_LIMIT = 100;
 
     private final TopicCatalog catalog;
-    private final Pattern eventTopic;
-    private final String deadLetterTopic;
-    private int maxTopics;
-    private boolean awaitsDefault;
+    private final int maxTopics;
     private final Set<String> used = new HashSet<>();
+
+    /** The event topics that the connector wrote before the start, or has created since. */
+    private final Set<String> own = new HashSet<>();
 
     private Set<String> existing = Set.of();
     private final Map<String, String> byCollidingName = new HashMap<>();
-    private int eventTopics;
 
     TopicAdmission(String replacement, String deadLetterTopic, OptionalInt maxTopics, TopicCatalog catalog) {
         this.catalog = catalog;
-        this.eventTopic = Pattern.compile(Arrays.stream(Topics.GROUP_REFERENCE.split(replacement, -1))
+        Pattern eventTopic = Pattern.compile(Arrays.stream(Topics.GROUP_REFERENCE.split(replacement, -1))
                 .map(fixed -> Pattern.quote(fixed.replace("\\", "")))
                 .collect(Collectors.joining(".*")));
-        this.deadLetterTopic = deadLetterTopic;
-        this.maxTopics = maxTopics.orElse(Integer.MAX_VALUE);
-        // Without fixed text in the names, every topic of the cluster would count.
-        awaitsDefault = maxTopics.isEmpty()
-                && catalog.listsEventTopics()
-                && !eventTopic.matcher("").matches();
+        catalog.written().stream().filter(eventTopic.asMatchPredicate()).forEach(own::add);
+        own.remove(deadLetterTopic);
+        // Without fixed text in the names, the topics of the connector's other records would count.
+        boolean countable =
+                catalog.listsEventTopics() && !eventTopic.matcher("").matches();
+        // A flood stops at the limit. A pipeline with more topics has grown without one, and may keep growing.
+        int byDefault = own.size() > DEFAULT_LIMIT ? own.size() + DEFAULT_LIMIT : DEFAULT_LIMIT;
+        this.maxTopics = maxTopics.orElse(countable ? byDefault : Integer.MAX_VALUE);
         used.add(deadLetterTopic);
         index(deadLetterTopic);
     }
@@ -60,11 +64,11 @@ final class TopicAdmission {
             return Optional.of(new Topics.Refused(
                     DeadLetterReason.TOPIC_COLLIDES, "the topic name and " + other + " differ only by '.' and '_'"));
         }
-        return eventTopics < maxTopics
+        return own.size() < maxTopics
                 ? Optional.empty()
                 : Optional.of(new Topics.Refused(
                         DeadLetterReason.TOO_MANY_TOPICS,
-                        "the row needs a new topic, there are " + eventTopics + " event topics, and "
+                        "the row needs a new topic, the connector has " + own.size() + " event topics, and "
                                 + RouterOption.MAX_TOPICS.key + " is " + maxTopics));
     }
 
@@ -74,6 +78,11 @@ final class TopicAdmission {
         if (refusal.isEmpty() && (maxTopics != Integer.MAX_VALUE || used.size() < TOPICS_KEPT)) {
             used.add(topic);
             index(topic);
+            // Until Kafka has listed its topics, an old one would look new.
+            boolean unlisted = catalog.listsEventTopics() && existing.isEmpty();
+            if (!unlisted && !existing.contains(topic)) {
+                own.add(topic);
+            }
         }
         return refusal;
     }
@@ -81,24 +90,15 @@ final class TopicAdmission {
     private void refresh(Set<String> names) {
         if (!names.equals(existing)) {
             byCollidingName.clear();
-            eventTopics = 0;
             names.forEach(this::index);
             used.forEach(this::index);
-            if (awaitsDefault) {
-                // A flood stops at the limit. A pipeline with more topics has grown without one, and may keep growing.
-                maxTopics = eventTopics > DEFAULT_LIMIT ? eventTopics + DEFAULT_LIMIT : DEFAULT_LIMIT;
-                awaitsDefault = false;
-            }
+            own.removeIf(topic -> !names.contains(topic) && !used.contains(topic));
         }
         existing = names;
     }
 
     private void index(String topic) {
-        if (byCollidingName.putIfAbsent(collidingName(topic), topic) == null
-                && !topic.equals(deadLetterTopic)
-                && eventTopic.matcher(topic).matches()) {
-            eventTopics++;
-        }
+        byCollidingName.putIfAbsent(collidingName(topic), topic);
     }
 
     /** The broker rejects a topic whose name differs from another only by '.' and '_', because their metric names would collide. */

@@ -12,6 +12,11 @@ public interface TopicCatalog {
         return Set.of();
     }
 
+    /** The topics that this connector is known to have written, also before the task's start. */
+    default Set<String> written() {
+        return Set.of();
+    }
+
     /** Whether an event is written to the topic that the router chooses, so that {@link #names} shows the router's topics. */
     default boolean listsEventTopics() {
         return false;
