@@ -52,7 +52,7 @@ public record EventTopics(Pattern events, Set<String> deadLetters, Origin origin
 
     /** By the stock router's rules, an aggregate type that the regex rejects is its own topic name. */
     private static boolean routesUnmatchedTypes(Router router) {
-        return (router.stock() || router.options().flag("stock.compatible", false))
+        return router.isStockCompatible()
                 && router.options().text("route.topic.regex").isPresent();
     }
 

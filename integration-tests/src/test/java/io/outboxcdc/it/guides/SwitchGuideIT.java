@@ -66,9 +66,7 @@ class SwitchGuideIT {
             settings.remove("transforms.outbox.table.expand.json.payload");
 
             connector.follow("Switch");
-            assertThat(connector.deploy(0))
-                    .contains("shop delivers")
-                    .doesNotContainPattern("\\[SWITCH_(?!RECORD_SIZE)");
+            assertThat(connector.deploy(0)).contains("shop delivers").doesNotContain("[SWITCH_");
             for (String key : List.of("''", "NULL")) {
                 topics.await("outbox.event.Keyless", connector.insert("Keyless", key, "'a'"), SOON);
             }

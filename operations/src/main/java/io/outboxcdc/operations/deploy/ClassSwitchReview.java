@@ -6,11 +6,15 @@ import io.outboxcdc.pipeline.connect.reader.ConnectorOffsets;
 import io.outboxcdc.pipeline.model.Pipeline;
 import io.outboxcdc.sql.internal.task.OffsetKey;
 
+import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.function.Supplier;
 
-/** What the worker's Debezium version means for an update from Debezium's connector class to {@code OutboxConnector}. */
+import static io.outboxcdc.sql.internal.task.ConnectorDefaults.NO_MESSAGES;
+import static io.outboxcdc.sql.internal.task.ConnectorDefaults.PREFIXES;
+
+/** What an update from Debezium's connector class to {@code OutboxConnector} changes. */
 record ClassSwitchReview(Pipeline running, Pipeline next) {
 
     /** {@code plugins} is the worker's {@code /connector-plugins}. Only a switch reads the connector's offsets. */
@@ -28,9 +32,17 @@ record ClassSwitchReview(Pipeline running, Pipeline next) {
                     "Upgrade to Debezium 3.2 or later, or switch only the router:"
                             + " docs/how-to/switch-from-the-stock-router.md#keep-debeziums-connector-class"));
         }
+        List<Finding> findings = new ArrayList<>();
+        if (running.differsFrom(next, PREFIXES) && next.settings().list(PREFIXES).contains(NO_MESSAGES)) {
+            findings.add(Finding.warning(
+                    PREFIXES,
+                    "connector.class",
+                    "Debezium's class publishes logical messages, but OutboxConnector will drop them",
+                    "If you consume any, list their prefixes in " + PREFIXES + "."));
+        }
         // An idle connector keeps the offset of the version that it was upgraded from.
         if (debezium.areBefore(3, 7) || lacksRowCount(new ConnectorOffsets(offsets.get()))) {
-            return List.of(Finding.warning(
+            findings.add(Finding.warning(
                     "SWITCH_DUPLICATES",
                     "connector.class",
                     "an offset from Debezium before 3.7 does not count the rows at its position: the switch can duplicate the last event,"
@@ -38,7 +50,7 @@ record ClassSwitchReview(Pipeline running, Pipeline next) {
                     "Check that consumers deduplicate on the id header:"
                             + " docs/how-to/switch-from-the-stock-router.md#check-your-debezium-version"));
         }
-        return List.of();
+        return List.copyOf(findings);
     }
 
     private boolean lacksRowCount(ConnectorOffsets offsets) {

@@ -8,6 +8,7 @@ import io.outboxcdc.pipeline.postgres.DatabaseAddress;
 import io.outboxcdc.pipeline.postgres.Sql;
 import io.outboxcdc.pipeline.postgres.catalog.CatalogTable;
 import io.outboxcdc.sql.TableName;
+import io.outboxcdc.sql.internal.task.RouterDefaults;
 
 import java.sql.Connection;
 import java.sql.SQLException;
@@ -31,10 +32,6 @@ record SwitchReview(Pipeline running, Pipeline next, Optional<DatabaseAddress> d
 
     private static final String COMPATIBLE = "stock.compatible";
     private static final String MAX_BYTES = "max.record.bytes";
-    private static final long DEFAULT_REQUEST_BYTES = 1_048_576;
-
-    /** The batch header and record framing, which the router's size limit does not count. */
-    private static final int FRAMING_BYTES = 100;
 
     /** {@code tables} are the outboxes, or none if they are unknown. */
     List<Finding> findings(List<CatalogTable> tables) {
@@ -49,7 +46,7 @@ record SwitchReview(Pipeline running, Pipeline next, Optional<DatabaseAddress> d
 
     private List<Finding> findings(Router router, List<CatalogTable> tables) {
         List<Finding> findings = new ArrayList<>();
-        if (!router.options().flag(COMPATIBLE, false)) {
+        if (!router.isStockCompatible()) {
             findings.addAll(invalidRows(router, tables));
             expansion(router).ifPresent(findings::add);
         }
@@ -126,12 +123,12 @@ record SwitchReview(Pipeline running, Pipeline next, Optional<DatabaseAddress> d
 
     /** Only a note with Kafka's default, which is just above the router's. Connect does not reveal whether the worker raises it. */
     private Optional<Finding> recordSize(Router router) {
-        long accepted = next.maxRequestBytes() - FRAMING_BYTES;
+        long accepted = next.maxRequestBytes() - RouterDefaults.FRAMING_BYTES;
         long limit = router.maxRecordBytes().orElse(Long.MAX_VALUE);
         if (router.options().text(MAX_BYTES).isPresent() || limit >= accepted) {
             return Optional.empty();
         }
-        boolean raised = next.maxRequestBytes() > DEFAULT_REQUEST_BYTES;
+        boolean raised = accepted > RouterDefaults.STOCK_MAX_RECORD_BYTES;
         return Optional.of(new Finding(
                 "SWITCH_RECORD_SIZE",
                 raised ? Finding.Level.WARNING : Finding.Level.INFO,

@@ -10,6 +10,7 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.ValueSource;
 
+import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 
@@ -19,6 +20,8 @@ class ClassSwitchReviewTest {
     private static final String STOCK = "io.debezium.connector.postgresql.PostgresConnector";
     private static final String OURS = "io.outboxcdc.router.OutboxConnector";
 
+    private final Map<String, String> settings =
+            new HashMap<>(Map.of("transforms", "outbox", "transforms.outbox.stock.compatible", "true"));
     private final ArrayNode offsets = JsonNodeFactory.instance.arrayNode();
     private final ObjectNode offset = offsets.addObject().putObject("offset");
 
@@ -49,6 +52,17 @@ class ClassSwitchReviewTest {
     }
 
     @Test
+    void logicalMessagesAreMentionedUnlessTheyAreKept() {
+        settings.put("outbox.name", "outbox");
+        assertThat(review(STOCK, OURS, "3.8.0.Final"))
+                .extracting(Finding::code)
+                .containsExactly("message.prefix.include.list");
+
+        settings.put("message.prefix.include.list", "audit");
+        assertThat(review(STOCK, OURS, "3.8.0.Final")).isEmpty();
+    }
+
+    @Test
     void otherUpdatesHaveNoFinding() {
         assertThat(review(STOCK, STOCK, "2.7.4.Final")).isEmpty();
         assertThat(review(OURS, STOCK, "2.7.4.Final")).isEmpty();
@@ -58,8 +72,8 @@ class ClassSwitchReviewTest {
     private List<Finding> review(String running, String next, String version) {
         ArrayNode plugins = JsonNodeFactory.instance.arrayNode();
         plugins.addObject().put("class", STOCK).put("version", version);
-        return new ClassSwitchReview(
-                        Pipeline.of(Map.of("connector.class", running)), Pipeline.of(Map.of("connector.class", next)))
+        settings.put("connector.class", next);
+        return new ClassSwitchReview(Pipeline.of(Map.of("connector.class", running)), Pipeline.of(settings))
                 .findings(plugins, () -> offsets);
     }
 }

@@ -48,12 +48,14 @@ class SwitchReviewTest {
 
     @Test
     void theSizeLimitIsANoteUnlessTheProducerAcceptsLargerRecords() {
-        settings.put(COMPATIBLE, "true");
         settings.remove(MAX_BYTES);
         assertThat(review(STOCK, OURS))
+                .filteredOn(Finding::code, "SWITCH_RECORD_SIZE")
                 .singleElement()
-                .returns("SWITCH_RECORD_SIZE", Finding::code)
                 .returns(Finding.Level.INFO, Finding::severity);
+
+        settings.put(COMPATIBLE, "true");
+        assertThat(review(STOCK, OURS)).isEmpty();
 
         settings.put("producer.override.max.request.size", "5000100");
         assertThat(review(STOCK, OURS))

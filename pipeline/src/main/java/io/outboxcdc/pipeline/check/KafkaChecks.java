@@ -8,6 +8,7 @@ import io.outboxcdc.pipeline.model.ConnectorSettings;
 import io.outboxcdc.pipeline.model.Pipeline;
 import io.outboxcdc.sql.internal.task.MarkerDefect;
 import io.outboxcdc.sql.internal.task.OffsetKey;
+import io.outboxcdc.sql.internal.task.RouterDefaults;
 
 import java.util.HashMap;
 import java.util.List;
@@ -53,7 +54,7 @@ final class KafkaChecks {
             }
         });
         String key = "producer.override.max.request.size";
-        long needed = pipeline.maxRecordBytes().orElse(0L) + TopicChecks.FRAMING_BYTES;
+        long needed = pipeline.maxRecordBytes().orElse(0L) + RouterDefaults.FRAMING_BYTES;
         if (pipeline.maxRequestBytes() < needed) {
             String problem = "the router's max.record.bytes exceeds the producer's limit of "
                     + pipeline.maxRequestBytes() + " bytes";

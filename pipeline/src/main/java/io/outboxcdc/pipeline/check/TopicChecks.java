@@ -16,11 +16,10 @@ import java.util.Set;
 import java.util.TreeSet;
 import java.util.stream.Stream;
 
+import static io.outboxcdc.sql.internal.task.RouterDefaults.FRAMING_BYTES;
+
 /** Settings of one topic, existing or still to be created, that can reject or lose the pipeline's records. */
 record TopicChecks(Pipeline pipeline, String name, Topic topic, boolean exists, Findings out) {
-
-    /** The batch header and record framing, which the router's size limit does not count. */
-    static final int FRAMING_BYTES = 100;
 
     /** A heartbeat or an offset, with room for an embedded JSON schema. */
     private static final long CONTROL_RECORD_BYTES = 1024;

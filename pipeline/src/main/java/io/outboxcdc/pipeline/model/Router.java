@@ -124,9 +124,15 @@ public record Router(String alias, boolean stock, ConnectorSettings options) {
 
     /** The size above which an event becomes a dead letter. The stock router has no limit. */
     public Optional<Long> maxRecordBytes() {
+        long byDefault = isStockCompatible() ? RouterDefaults.STOCK_MAX_RECORD_BYTES : RouterDefaults.MAX_RECORD_BYTES;
         return stock || options.isReference("max.record.bytes")
                 ? Optional.empty()
-                : options.number("max.record.bytes").or(() -> Optional.of((long) RouterDefaults.MAX_RECORD_BYTES));
+                : Optional.of(options.number("max.record.bytes").orElse(byDefault));
+    }
+
+    /** Whether it publishes every row that Debezium's router does. */
+    public boolean isStockCompatible() {
+        return stock || options.flag("stock.compatible", false);
     }
 
     /** The topic for an aggregate type; empty when the router rejects the type or its options cannot be evaluated. */
@@ -140,7 +146,7 @@ public record Router(String alias, boolean stock, ConnectorSettings options) {
             if (type.matches()) {
                 return Optional.of(type.replaceFirst(replacement()));
             }
-            return stock || options.flag("stock.compatible", false) ? Optional.of(aggregateType) : Optional.empty();
+            return isStockCompatible() ? Optional.of(aggregateType) : Optional.empty();
         } catch (IllegalArgumentException | IndexOutOfBoundsException invalidOption) {
             return Optional.empty();
         }

@@ -14,10 +14,15 @@ public final class ConnectorDefaults {
             "publication.autocreate.mode", "disabled",
             "event.converting.failure.handling.mode", "fail");
 
-    private static final String PREFIXES = "message.prefix.include.list";
+    public static final String PREFIXES = "message.prefix.include.list";
+
+    private static final String EXCLUDED_PREFIXES = "message.prefix.exclude.list";
+
+    /** The messages that the tools and heartbeat queries emit to mark a position in the WAL. */
+    private static final String OWN_MESSAGES = "heartbeat,outbox-operator";
 
     /** Matches no prefix. */
-    private static final String NO_MESSAGES = "(?!)";
+    public static final String NO_MESSAGES = "(?!)";
 
     private ConnectorDefaults() {}
 
@@ -31,17 +36,27 @@ public final class ConnectorDefaults {
             }
         });
         boolean filtered = !text(settings, PREFIXES).isEmpty()
-                || !text(settings, "message.prefix.exclude.list").isEmpty();
+                || !text(settings, EXCLUDED_PREFIXES).isEmpty();
         // That transform of Debezium takes messages with any prefix for events, which a default must not drop.
         boolean decodes = ofTransforms(settings, "type").stream()
                 .anyMatch(type -> type.endsWith("DecodeLogicalDecodingMessageContent"));
-        if (!filtered && !decodes) {
+        if (filtered || decodes) {
+            return all;
+        }
+        if (isStockCompatible(settings) && OutboxName.in(settings).isEmpty()) {
+            all.put(EXCLUDED_PREFIXES, OWN_MESSAGES);
+        } else {
             String named = ofTransforms(settings, "message.prefix").stream()
                     .map(ConnectorDefaults::pattern)
                     .collect(Collectors.joining(","));
             all.put(PREFIXES, named.isEmpty() ? NO_MESSAGES : named);
         }
         return all;
+    }
+
+    /** Whether the connector must keep publishing whatever it did with Debezium's classes. */
+    public static boolean isStockCompatible(Map<String, String> settings) {
+        return ofTransforms(settings, "stock.compatible").stream().anyMatch("true"::equalsIgnoreCase);
     }
 
     private static Map<String, String> ofName(OutboxName name, Map<String, String> settings) {

@@ -19,5 +19,11 @@ public final class RouterDefaults {
     public static final String DEAD_LETTER_TOPIC = "outbox.dead-letter";
     public static final int MAX_RECORD_BYTES = 1_000_000;
 
+    /** What a batch's header and a record's framing add to the size that the router counts. */
+    public static final int FRAMING_BYTES = 100;
+
+    /** With {@code stock.compatible}: whatever a producer accepts by default. */
+    public static final int STOCK_MAX_RECORD_BYTES = 1_048_576 - FRAMING_BYTES;
+
     private RouterDefaults() {}
 }

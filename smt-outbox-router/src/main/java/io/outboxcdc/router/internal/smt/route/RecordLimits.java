@@ -38,8 +38,8 @@ record RecordLimits(Settings settings, String topic, TopicLimits ofTopic, TopicC
             return Optional.of("the record has " + size + " bytes and " + RouterOption.MAX_BYTES.key + " is "
                     + settings.maxRecordBytes());
         }
-        TopicLimits current = size <= ofTopic.maxRecordBytes() ? ofTopic : fresh();
-        return size <= current.maxRecordBytes()
+        TopicLimits current = size <= ofTopic.maxRecordBytes(settings.stockCompatible()) ? ofTopic : fresh();
+        return size <= current.maxRecordBytes(settings.stockCompatible())
                 ? Optional.empty()
                 : Optional.of("the record has " + size + " bytes plus framing, and max.message.bytes of topic " + topic
                         + " is " + current.maxMessageBytes());

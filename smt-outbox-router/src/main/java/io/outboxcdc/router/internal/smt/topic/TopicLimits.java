@@ -1,5 +1,6 @@
 package io.outboxcdc.router.internal.smt.topic;
 
+import io.outboxcdc.sql.internal.task.RouterDefaults;
 import org.apache.kafka.clients.admin.Config;
 import org.apache.kafka.clients.admin.ConfigEntry;
 import org.apache.kafka.common.config.TopicConfig;
@@ -29,6 +30,11 @@ public record TopicLimits(
     /** The size of key, value and headers that fits even if it does not compress. */
     public int maxRecordBytes() {
         return maxMessageBytes - OVERHEAD_BYTES - maxMessageBytes / COMPRESSION_GROWTH;
+    }
+
+    /** The same, or for a pipeline that has relied on the broker's own check, the size that fits without a margin. */
+    public int maxRecordBytes(boolean stockCompatible) {
+        return stockCompatible ? maxMessageBytes - RouterDefaults.FRAMING_BYTES : maxRecordBytes();
     }
 
     public boolean hasPartition(long partition) {

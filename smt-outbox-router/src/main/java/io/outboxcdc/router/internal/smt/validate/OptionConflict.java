@@ -98,7 +98,7 @@ record OptionConflict(Check check, Function<Map<String, Object>, Optional<String
                         .filter(candidate -> topics.topicOf(candidate).equals(Optional.of(deadLetters))));
         return type.map(
                 found -> "events of aggregate type '" + found + "' would be routed to it; accepted: a topic that "
-                        + RouterOption.TOPIC_REPLACEMENT.key + " cannot produce");
+                        + RouterOption.TOPIC_REPLACEMENT.key + " cannot produce, such as dead-letter.outbox");
     }
 
     /** The aggregate type that would be routed to this topic, if the replacement has at most one group. */
@@ -115,7 +115,8 @@ record OptionConflict(Check check, Function<Map<String, Object>, Optional<String
         boolean alone = before.isEmpty() && after.isEmpty();
         boolean fits =
                 topic.length() > before.length() + after.length() && topic.startsWith(before) && topic.endsWith(after);
-        if (alone || reference.find() || !fits) {
+        // Nobody has an aggregate type of that name, so a default topic may fit a short route, such as outbox.TYPE.
+        if (alone || reference.find() || !fits || topic.endsWith(".dead-letter")) {
             return Optional.empty();
         }
         String type = topic.substring(before.length(), topic.length() - after.length());

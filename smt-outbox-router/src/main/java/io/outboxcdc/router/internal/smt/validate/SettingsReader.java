@@ -131,7 +131,9 @@ public final class SettingsReader {
                 (Boolean) value(RouterOption.UNMASKED),
                 (Integer) value(RouterOption.MAX_HELD),
                 required(RouterOption.DEAD_LETTER_TOPIC),
-                (Integer) value(RouterOption.MAX_BYTES),
+                stockCompatible() && !given.contains(RouterOption.MAX_BYTES.key)
+                        ? RouterDefaults.STOCK_MAX_RECORD_BYTES
+                        : (Integer) value(RouterOption.MAX_BYTES),
                 values.get(RouterOption.TOPIC_PARTITIONS.key) instanceof Integer partitions
                         ? partitions - 1
                         : Integer.MAX_VALUE,
