@@ -1,6 +1,5 @@
 package io.outboxcdc.pipeline.check;
 
-import io.outboxcdc.pipeline.connect.RunState;
 import io.outboxcdc.pipeline.connect.reader.ConnectorFacts;
 import io.outboxcdc.pipeline.model.Pipeline;
 import io.outboxcdc.pipeline.model.Router;
@@ -14,7 +13,7 @@ final class BinlogChecks {
 
     private BinlogChecks() {}
 
-    static void run(Pipeline pipeline, Facts facts, Findings out) {
+    static void run(Pipeline pipeline, Findings out) {
         if (pipeline.settings().list("converters").stream()
                 .noneMatch(alias -> pipeline.settings().plugin(alias + ".type").equals("BinlogReconnectGuard"))) {
             out.warn(
@@ -31,16 +30,9 @@ final class BinlogChecks {
                         "Set it to route.");
             }
         }
-        for (ConnectorFacts other : facts.connectors()) {
-            if (other.name().equals(facts.name())) {
-                identity(pipeline, other.pipeline(), out);
-            } else if (other.reported().connector() != RunState.STOPPED) {
-                neighbour(pipeline, other, out);
-            }
-        }
     }
 
-    private static void identity(Pipeline pipeline, Pipeline deployed, Findings out) {
+    static void identity(Pipeline pipeline, Pipeline deployed, Findings out) {
         if (!deployed.readsBinlog()
                 || !pipeline.server().equals(deployed.server())
                 || pipeline.differsFrom(deployed, PREFIX)
@@ -54,7 +46,7 @@ final class BinlogChecks {
         }
     }
 
-    private static void neighbour(Pipeline pipeline, ConnectorFacts other, Findings out) {
+    static void neighbour(Pipeline pipeline, ConnectorFacts other, Findings out) {
         unique(PREFIX, "their heartbeats and metrics mix", pipeline, other, out);
         unique("schema.history.internal.kafka.topic", "their table definitions mix", pipeline, other, out);
         if (pipeline.server().equals(other.pipeline().server())) {

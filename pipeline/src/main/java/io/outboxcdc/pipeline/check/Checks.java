@@ -31,15 +31,11 @@ public final class Checks {
     public static List<Finding> run(Pipeline pipeline, Facts facts) {
         Findings out = new Findings(new ArrayList<>(), "connector " + facts.name());
         if (pipeline.configured()) {
-            new SettingChecks(pipeline, out).run();
+            new SettingChecks(pipeline, facts, out).run();
             CaptureChecks.run(pipeline, facts, out);
             SecretRules.run(pipeline, facts, out);
             ConverterChecks.run(pipeline, facts, out);
-            if (pipeline.readsBinlog()) {
-                BinlogChecks.run(pipeline, facts, out);
-            } else {
-                ConnectorChecks.run(pipeline, facts, out);
-            }
+            ConnectorChecks.run(pipeline, facts, out);
             KafkaChecks.run(pipeline, facts, out);
             SafeguardChecks.run(pipeline, facts, out);
             TransformChecks.run(pipeline, facts, out);

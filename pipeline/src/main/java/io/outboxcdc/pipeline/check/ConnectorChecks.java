@@ -1,23 +1,36 @@
 package io.outboxcdc.pipeline.check;
 
+import io.outboxcdc.pipeline.check.finding.Finding;
 import io.outboxcdc.pipeline.connect.RunState;
 import io.outboxcdc.pipeline.connect.reader.ConnectorFacts;
+import io.outboxcdc.pipeline.model.Destination;
 import io.outboxcdc.pipeline.model.Pipeline;
+import io.outboxcdc.sql.internal.task.OutboxName;
 
 import java.util.List;
+import java.util.Optional;
+import java.util.Set;
+import java.util.stream.Stream;
 
 /** The connector's heartbeat, its deployed version, and conflicts with other connectors. */
 final class ConnectorChecks {
 
+    private static final String BROKERS = "producer.override.bootstrap.servers";
+
     private ConnectorChecks() {}
 
     static void run(Pipeline pipeline, Facts facts, Findings out) {
-        HeartbeatChecks.run(pipeline, facts, out);
+        if (pipeline.readsBinlog()) {
+            BinlogChecks.run(pipeline, out);
+        } else {
+            HeartbeatChecks.run(pipeline, facts, out);
+        }
         for (ConnectorFacts connector : facts.connectors()) {
             if (connector.name().equals(facts.name())) {
                 deployed(pipeline, connector, out);
             } else if (connector.reported().connector() != RunState.STOPPED) {
                 neighbour(pipeline, connector, out);
+                topics(pipeline, facts, connector, out);
             }
         }
     }
@@ -45,11 +58,15 @@ final class ConnectorChecks {
                 out.object() + " already reads slot "
                         + deployed.settings().text("slot.name").orElse("debezium") + " of " + deployed.database()
                         + ": this configuration replaces that pipeline",
-                "Deploy a second pipeline under its own name with --connector NAME. To move the existing one, add"
-                        + " --accept " + Checks.NAME_TAKEN + ".");
+                ownName(pipeline, "Deploy a second pipeline under its own name with --connector NAME.")
+                        + " To move the existing one, add --accept " + Checks.NAME_TAKEN + ".");
     }
 
     private static void deployed(Pipeline pipeline, ConnectorFacts deployed, Findings out) {
+        if (pipeline.readsBinlog()) {
+            BinlogChecks.identity(pipeline, deployed.pipeline(), out);
+            return;
+        }
         identity(pipeline, deployed.pipeline(), out);
         if (!pipeline.usesOutboxConnector()) {
             debeziumsClass(pipeline, deployed.version(), out);
@@ -87,6 +104,10 @@ final class ConnectorChecks {
      * when the first stops.
      */
     private static void neighbour(Pipeline pipeline, ConnectorFacts other, Findings out) {
+        if (pipeline.readsBinlog()) {
+            BinlogChecks.neighbour(pipeline, other, out);
+            return;
+        }
         boolean postgres =
                 other.pipeline().settings().plugin("connector.class").matches("(Outbox|Postgres)(Connector)?");
         if (!postgres) {
@@ -107,7 +128,52 @@ final class ConnectorChecks {
                     "connector " + other.name()
                             + " has the same topic.prefix: their heartbeats mix, and a task stalls at"
                             + " startup because its metric names are taken",
-                    "Give the newer connector its own topic.prefix.");
+                    ownName(pipeline, "Give the newer connector its own topic.prefix."));
         }
+    }
+
+    /** Two databases number their aggregates independently. A route that is already deployed may have distinct types. */
+    private static void topics(Pipeline pipeline, Facts facts, ConnectorFacts other, Findings out) {
+        String route = "route.topic.replacement";
+        List<String> shared = sharedTopics(pipeline, other.pipeline());
+        if (!shared.isEmpty() && !pipeline.database().equals(other.pipeline().database())) {
+            boolean known = facts.isDeployedWith(
+                    deployed -> sharedTopics(deployed, other.pipeline()).containsAll(shared));
+            out.add(
+                    known ? Finding.Level.INFO : Finding.Level.ERROR,
+                    route,
+                    "connector " + other.name() + " publishes another database's events to " + shared.getFirst()
+                            + ": aggregates with the same type and id mix",
+                    ownName(pipeline, "Give this connector's router its own " + route + ".")
+                            + " If no aggregate is in both databases, add --accept " + route + ".");
+        }
+    }
+
+    private static List<String> sharedTopics(Pipeline pipeline, Pipeline other) {
+        Set<String> ours = pipeline.chain().usualEventTopics();
+        Set<String> theirs = other.chain().usualEventTopics();
+        // A route without fixed text says nothing about its topics.
+        if (ours.contains("*") || theirs.contains("*") || pipeline.differsFrom(other, BROKERS)) {
+            return List.of();
+        }
+        return Stream.concat(ours.stream(), theirs.stream())
+                .filter(topic -> Destination.matches(ours, topic) && Destination.matches(theirs, topic))
+                .toList();
+    }
+
+    /** Where the names follow from {@code outbox.name}, changing only one of them would leave the topics shared. */
+    private static String ownName(Pipeline pipeline, String otherwise) {
+        if (!pipeline.settings()
+                .text(OutboxName.OPTION)
+                .equals(Optional.of(pipeline.topicPrefix().orElse("")))) {
+            return otherwise;
+        }
+        return ("Install a second pipeline with outboxctl schema apply --name NAME, and set name and outbox.name to NAME in"
+                        + " its file. If its outbox is already installed, only change the file, and also add slot.name=%s,"
+                        + " publication.name=%s and database.user=%s.")
+                .formatted(
+                        pipeline.slotAsWritten(),
+                        pipeline.publicationAsWritten(),
+                        pipeline.role().orElse("ROLE"));
     }
 }

@@ -7,9 +7,10 @@ import io.outboxcdc.pipeline.model.Router;
 import io.outboxcdc.sql.internal.task.UnsafeSetting;
 
 import java.util.List;
+import java.util.function.Predicate;
 
 /** Settings that put events at risk. {@code docs/reference/connector-settings.md} gives the reasons. */
-record SettingChecks(Pipeline pipeline, Findings out) {
+record SettingChecks(Pipeline pipeline, Facts facts, Findings out) {
 
     private static final String COPY = "Copy the setting from connector-configs/outbox-connector.json.";
 
@@ -102,9 +103,15 @@ record SettingChecks(Pipeline pipeline, Findings out) {
             String value = settings.keyword(rule.key, rule.byDefault);
             if (value.matches(rule.unsafe) && !settings.isReference(rule.key)) {
                 String problem = rule.key + "=" + value + ": " + rule.effect;
-                out.errorIf(rule.error, rule.key, problem, "Set it to " + rule.safe + ".");
+                out.errorIf(rule.error || isUnchosen(rule.key), rule.key, problem, "Set it to " + rule.safe + ".");
             }
         }
+    }
+
+    /** Whether Debezium's class would start to apply its unsafe default. A connector that already does so can still be updated. */
+    private boolean isUnchosen(String key) {
+        Predicate<Pipeline> omits = each -> each.settings().text(key).isEmpty();
+        return !pipeline.usesOutboxConnector() && omits.test(pipeline) && !facts.isDeployedWith(omits);
     }
 
     private void postgres(ConnectorSettings settings) {
@@ -125,10 +132,13 @@ record SettingChecks(Pipeline pipeline, Findings out) {
                             + (loses
                                     ? "rows that the slot held before are lost"
                                     : "the snapshot reads every row and publishes none")
-                    : ": without a stored offset, existing rows are published again";
+                    : ": without a stored offset, existing rows are published again, unordered";
             String problem = "snapshot.mode=" + settings.keyword("snapshot.mode", "initial") + effect;
             out.errorIf(
-                    loses, "snapshot.mode", problem, "Set it to no_data, so that the connector starts at the slot.");
+                    loses || isUnchosen("snapshot.mode"),
+                    "snapshot.mode",
+                    problem,
+                    "Set it to no_data, so that the connector starts at the slot.");
         }
         String messages = "message.prefix.include.list";
         if (settings.text(messages)

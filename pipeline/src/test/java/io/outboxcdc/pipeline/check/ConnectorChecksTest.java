@@ -7,14 +7,19 @@ import io.outboxcdc.pipeline.connect.RunState;
 import io.outboxcdc.pipeline.connect.reader.ConnectorFacts;
 import io.outboxcdc.pipeline.model.Pipeline;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
 
 import java.util.List;
+import java.util.Map;
 import java.util.Optional;
 
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.tuple;
 
 class ConnectorChecksTest {
+
+    private static final String FAR_ROUTE = ".route.topic.replacement=far.${routedByValue}";
 
     @Test
     void aSecondConnectorOnTheSlotOfARunningOneIsRefused() {
@@ -35,8 +40,44 @@ class ConnectorChecksTest {
                                 new ReportedState("old", RunState.STOPPED, "", List.of()),
                                 Shipped.with().settings().raw(),
                                 Reading.known(Optional.empty())),
-                        running("far", "database.hostname=other", "topic.prefix=far")))
+                        running("far", "database.hostname=other", "topic.prefix=far", FAR_ROUTE)))
                 .isEmpty();
+    }
+
+    @ParameterizedTest
+    @CsvSource({
+        "database.hostname=other, .route.topic.regex=(?<routedByValue>.*), true",
+        "database.hostname=other, .route.topic.allow.list=order, true",
+        "database.dbname=other, .route.topic.replacement=outbox.event.all, true",
+        "database.hostname=other, .route.topic.replacement=${routedByValue}, false",
+        "database.hostname=other, producer.override.bootstrap.servers=far:9092, false",
+        "publication.name=shard, .route.topic.regex=(?<routedByValue>.*), false"
+    })
+    void anotherDatabasesTopicsAreRefusedUnlessTheyAreAlreadyShared(String source, String route, boolean refused) {
+        ConnectorFacts other = running("far", "slot.name=far", "topic.prefix=far", source, route);
+
+        assertThat(findings(Shipped.with(), other))
+                .filteredOn(Finding::blocksDeployment)
+                .extracting(Finding::code)
+                .isEqualTo(refused ? List.of("route.topic.replacement") : List.of());
+        assertThat(findings(Shipped.with(), other, running("outbox")))
+                .allMatch(finding -> finding.severity() == Finding.Level.INFO);
+    }
+
+    @Test
+    void debeziumsUnsafeDefaultsAreRefusedUnlessTheyAlreadyApply() {
+        Map<String, String> stock = Shipped.tuned();
+        stock.put("connector.class", "io.debezium.connector.postgresql.PostgresConnector");
+        stock.remove("snapshot.mode");
+
+        assertThat(findings(Pipeline.of(stock), running("outbox")))
+                .filteredOn(Finding::blocksDeployment)
+                .extracting(Finding::code)
+                .contains("snapshot.mode", "event.converting.failure.handling.mode", "publication.autocreate.mode");
+        assertThat(findings(Pipeline.of(stock), ConnectorFacts.assumed("outbox", stock)))
+                .filteredOn(Finding::blocksDeployment)
+                .extracting(Finding::code)
+                .doesNotContain("event.converting.failure.handling.mode", "publication.autocreate.mode");
     }
 
     @Test
