@@ -34,6 +34,8 @@ class SwitchedRecordsIT extends OnSharedPipeline {
               "transforms": "outbox", "transforms.outbox.type": "io.debezium.transforms.outbox.EventRouter"
             }""";
 
+    private static final String PASSWORD = "--accept=database.password";
+
     private final String prefix = "shop" + UUID.randomUUID();
 
     @SuppressWarnings("NullAway.Init") // before each test
@@ -125,12 +127,12 @@ class SwitchedRecordsIT extends OnSharedPipeline {
         for (String omitted : safe.keySet()) {
             connector.settings().putAll(safe);
             connector.settings().remove(omitted);
-            assertThat(connector.deploy(1, "--dry-run")).contains("[" + omitted + "]");
+            assertThat(connector.deploy(1, "--dry-run", PASSWORD)).contains("[" + omitted + "]");
         }
 
         connector.settings().putAll(safe);
         connector.settings().put("snapshot.mode", "initial");
-        connector.deploy(0, "--dry-run");
+        connector.deploy(0, "--dry-run", PASSWORD);
     }
 
     @Test

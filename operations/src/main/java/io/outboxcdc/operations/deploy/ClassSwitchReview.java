@@ -33,7 +33,8 @@ record ClassSwitchReview(Pipeline running, Pipeline next) {
                             + " docs/how-to/switch-from-the-stock-router.md#keep-debeziums-connector-class"));
         }
         List<Finding> findings = new ArrayList<>();
-        if (running.differsFrom(next, PREFIXES) && next.settings().list(PREFIXES).contains(NO_MESSAGES)) {
+        if (running.differsFrom(next, PREFIXES)
+                && next.settings().list(PREFIXES).contains(NO_MESSAGES)) {
             findings.add(Finding.warning(
                     PREFIXES,
                     "connector.class",
