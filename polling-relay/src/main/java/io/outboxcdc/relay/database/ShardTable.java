@@ -115,9 +115,12 @@ public final class ShardTable {
         Jdbc.execute(connection, "DELETE FROM %s WHERE instance = ?".formatted(instances), instance);
     }
 
-    /** The number of the last batch marked as published; empty if the lease was lost. */
+    /**
+     * The number of the last batch marked as published; empty if the lease was lost. The row lock makes this a write, whose commit
+     * flushes the WAL of every event that was read before.
+     */
     public static OptionalLong batchIfLeased(Connection connection, TableName table, Lease lease) throws SQLException {
-        String query = "SELECT batch FROM %s WHERE shard = ? AND epoch = ?".formatted(SHARD.sql(table));
+        String query = "SELECT batch FROM %s WHERE shard = ? AND epoch = ? FOR KEY SHARE".formatted(SHARD.sql(table));
         return Jdbc.first(connection, query, row -> OptionalLong.of(row.getLong(1)), lease.shard(), lease.epoch())
                 .orElse(OptionalLong.empty());
     }

@@ -202,11 +202,9 @@ final class ShardSession implements AutoCloseable {
 
     /** Returns the errors of refused records by their index; empty if Kafka has all records. */
     private Map<Integer, Exception> commitAndMark(Batch.Part part) throws SQLException {
-        // If the lease has outlasted the read, no successor had held any of these events. They may then be sent at any
-        // time.
-        if (!kafka.isTransactional()
-                && ShardTable.batchIfLeased(sql.connection(), sql.table(), lease)
-                        .isEmpty()) {
+        // If the lease has outlasted the read, no successor had held any of these events. The check also makes them
+        // durable, which they need not be yet if their writer has synchronous_commit=off.
+        if (ShardTable.batchIfLeased(sql.connection(), sql.table(), lease).isEmpty()) {
             throw new SQLException("Shard " + lease.shard() + " was taken over by another instance");
         }
         BatchNote note = progress.prepare(part, holding);
