@@ -118,7 +118,7 @@ public final class Audit {
         } catch (SQLException | RuntimeException e) {
             if (!connection.isClosed()) {
                 SqlTransactions.end(connection);
-                store.setObstacle(describe(e) + AuditGrants.missing(connection, scope, e));
+                store.setObstacle(describe(e) + AuditGrants.missing(connection, scope.tables(), e));
             }
             throw e;
         }

@@ -21,12 +21,12 @@ final class AuditGrants {
     private AuditGrants() {}
 
     /** Sentences with a leading space, or empty text if the failure is no refusal. */
-    static String missing(Connection connection, AuditScope scope, Exception failure) throws SQLException {
+    static String missing(Connection connection, List<MappedTable> tables, Exception failure) throws SQLException {
         if (!(failure instanceof SQLException refusal && SqlErrors.lacksPrivilege(refusal))) {
             return KafkaAcls.missing(Map.of(), failure).map(" "::concat).orElse("");
         }
         StringBuilder grants = new StringBuilder();
-        for (MappedTable table : scope.tables()) {
+        for (MappedTable table : tables) {
             List<String> columns = new ArrayList<>(List.of("xmin", "xmax", "cmin"));
             columns.addAll(table.comparedColumns());
             Sql.texts(

@@ -56,7 +56,12 @@ public record PublicationComparison(
     public ComparisonResult since(long xid) throws InterruptedException {
         try (Connection connection = database.connect(Audit.SESSION)) {
             AuditStore.configure(connection);
-            return compare(connection, xid);
+            List<MappedTable> tables = OutboxTables.of(Optional.of(pipeline)).selected(connection);
+            try {
+                return compare(connection, tables, xid);
+            } catch (SQLException | RuntimeException e) {
+                return new ComparisonResult.Undecided(Audit.describe(e) + AuditGrants.missing(connection, tables, e));
+            }
         } catch (SQLException | RuntimeException e) {
             return new ComparisonResult.Undecided(Audit.describe(e));
         }
@@ -71,10 +76,10 @@ public record PublicationComparison(
         }
     }
 
-    private ComparisonResult compare(Connection connection, long since) throws SQLException, InterruptedException {
+    private ComparisonResult compare(Connection connection, List<MappedTable> tables, long since)
+            throws SQLException, InterruptedException {
         OutboxTables outboxes = OutboxTables.of(Optional.of(pipeline));
         AddressCheck.refuse(new AddressCheck(database).ofKafka(outboxes, List.of(slot), kafka));
-        List<MappedTable> tables = outboxes.selected(connection);
         String publication = pipeline.publication().orElse(slot);
         long change = PublicationChange.read(connection, publication, MappedTable.ids(tables))
                 .last();
