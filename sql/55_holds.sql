@@ -23,7 +23,7 @@ BEGIN
         entry          bigint      GENERATED ALWAYS AS IDENTITY PRIMARY KEY,
         slot_name      text        NOT NULL, -- empty for the polling relay
         hold_key       uuid        NOT NULL, -- a digest of aggregate_id, which can be too long for an index
-        aggregate_type text        NOT NULL, -- up to 255 characters; empty for a dead letter that holds its key under every type
+        aggregate_type text        NOT NULL, -- up to 255 characters; a dead letter with an empty one holds its key in all types
         aggregate_id   text        NOT NULL,
         place          bigint      NOT NULL, -- the order among the events of one key
         event_id       text        NOT NULL,

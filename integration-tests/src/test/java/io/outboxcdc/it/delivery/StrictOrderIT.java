@@ -84,8 +84,8 @@ class StrictOrderIT extends OperatedPipeline {
     }
 
     @Test
-    void aWrongTypeHoldsItsKeyAndAWrongKeyLeavesItsAggregate() throws Exception {
-        UUID mistyped = write("not a topic", "b");
+    void aMissingTypeHoldsItsKeyAndAWrongKeyLeavesItsAggregate() throws Exception {
+        UUID mistyped = write("", "b");
         UUID misplaced = writeInvalid("cart", "b");
         UUID last = write("cart", "b");
         awaitLetter(mistyped);

@@ -30,10 +30,10 @@ record HoldFaults(FaultStack stack, Profile profile) {
     private static final int AGGREGATES = 50;
     private static final String TOPIC = "outbox.event.held";
 
-    /** One version of every aggregate. Every other invalid event has a wrong type. */
+    /** One version of every aggregate. Every other invalid event has no type. */
     private static final String WRITE = """
             INSERT INTO outbox (aggregate_type, aggregate_id, payload, headers)
-            SELECT CASE fault WHEN 0 THEN 'not a topic' ELSE 'held' END, key, '%1$s', CASE fault WHEN 1 THEN '[]'::jsonb END
+            SELECT CASE fault WHEN 0 THEN '' ELSE 'held' END, key, '%1$s', CASE fault WHEN 1 THEN '[]'::jsonb END
             FROM generate_series(1, %2$s) AS key, abs(hashtext(key || ' %1$s') %% 200) AS fault""";
 
     void assertNoGapAfter(int workerKills) throws Exception {

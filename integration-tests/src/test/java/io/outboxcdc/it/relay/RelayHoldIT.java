@@ -39,7 +39,7 @@ class RelayHoldIT extends OnRelayStack {
     private static final String REDRIVE = """
             WITH old AS (DELETE FROM outbox WHERE id::text IN (SELECT event_id FROM outbox_waiting WHERE reason IS NOT NULL) AND %s RETURNING *),
             resolved AS (DELETE FROM outbox_kept_row WHERE event_id IN (SELECT id::text FROM old))
-            INSERT INTO outbox (id, aggregate_type, aggregate_id, payload) SELECT id, rtrim(aggregate_type, '!'), aggregate_id, payload FROM old""";
+            INSERT INTO outbox (id, aggregate_type, aggregate_id, payload) SELECT id, aggregate_type, aggregate_id, payload FROM old""";
 
     @BeforeAll
     static void start() throws Exception {
@@ -55,7 +55,7 @@ class RelayHoldIT extends OnRelayStack {
     @Test
     @Tag("ci")
     void aRedrivePrecedesItsFollowersAndADiscardReleasesThem() throws Exception {
-        UUID mistyped = write("order!", "a", 1, true);
+        UUID mistyped = write("", "a", 1, true);
         write("order", "a", 2, true);
         UUID invalid = write("order", "a", 3, false);
         write("order", "a", 4, true);

@@ -13,9 +13,9 @@ import java.util.function.Consumer;
 /** The holds of a replay's aggregates. A replayed row would be held too, or be taken for the redrive of a dead letter. */
 record ReplayHolds(Connection connection, HoldTables tables, List<String> slots) {
 
-    /** A key that has held events but no dead letter. Its rows go once the task has committed their release. */
+    /** An aggregate that has held events but no dead letter. Its rows go once the task has committed their release. */
     private static final String RELEASING = """
-            EXISTS (SELECT FROM %s AS waiting WHERE aggregate_id IN (%s) GROUP BY slot_name, aggregate_id HAVING count(reason) = 0)""";
+            EXISTS (SELECT FROM %s AS waiting WHERE aggregate_id IN (%s) GROUP BY slot_name, aggregate_id, held_type HAVING count(reason) = 0)""";
 
     /** A hold stores 255 characters of the type, and an empty type matches every type. */
     private static final String MARK = """
@@ -41,6 +41,6 @@ record ReplayHolds(Connection connection, HoldTables tables, List<String> slots)
     }
 
     private boolean isReleasing(String keys) throws SQLException {
-        return !tables.isEmpty() && Sql.isTrue(connection, RELEASING.formatted(tables.waiting(slots), keys));
+        return !tables.isEmpty() && Sql.isTrue(connection, RELEASING.formatted(tables.byAggregate(slots), keys));
     }
 }

@@ -134,7 +134,7 @@ public final class Holds {
                 ids(rows),
                 seqs(rows),
                 holding.stream().map(Letter::reason).toArray(String[]::new),
-                holding.stream().map(Letter::blamesType).toArray(Boolean[]::new));
+                holding.stream().map(Letter::lacksType).toArray(Boolean[]::new));
         if (!newKeys.isEmpty()) {
             // The limit applies to all shards together, so they check it one at a time.
             sql.run("SELECT pg_advisory_xact_lock(hashtext(?))", HELD.sql(sql.table()));

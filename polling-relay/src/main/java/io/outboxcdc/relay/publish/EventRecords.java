@@ -131,6 +131,6 @@ public final class EventRecords {
                 new String(record.headers().lastHeader(DEAD_LETTER_HEADER).value(), StandardCharsets.UTF_8);
         boolean omitsValue = new String(record.value(), StandardCharsets.UTF_8).contains(DeadLetterRecord.OMITTED);
         return Optional.of(
-                new Letter(row, reason, DeadLetterReason.valueOf(reason).blamesType(), omitsValue));
+                new Letter(row, reason, omitsValue));
     }
 }

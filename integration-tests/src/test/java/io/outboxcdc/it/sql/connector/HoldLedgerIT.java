@@ -342,7 +342,7 @@ class HoldLedgerIT extends EachPostgresVersion {
     private static Row sometimesInvalid(Row row, Random random) {
         return switch (random.nextInt(14)) {
             case 0 -> new Row(row.id(), row.type(), row.key(), null);
-            case 1 -> new Row(row.id(), "not a topic", row.key(), row.payload());
+            case 1 -> new Row(row.id(), " ", row.key(), row.payload());
             default -> row;
         };
     }

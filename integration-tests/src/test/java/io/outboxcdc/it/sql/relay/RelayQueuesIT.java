@@ -29,6 +29,7 @@ import java.util.List;
 import java.util.Set;
 
 import static io.outboxcdc.router.internal.smt.model.DeadLetterReason.PAYLOAD_MISSING;
+import static io.outboxcdc.router.internal.smt.model.DeadLetterReason.TYPE_MISSING;
 import static io.outboxcdc.router.internal.smt.model.DeadLetterReason.TYPE_NOT_ALLOWED;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
@@ -72,14 +73,15 @@ class RelayQueuesIT extends EachPostgresVersion {
 
     @Test
     void aRedriveKeepsItsPlaceWhenItIsRejectedAgainAndAcrossCrashes() throws SQLException {
-        write("ordr", 1);
-        publish(reject(TYPE_NOT_ALLOWED));
+        operator.run("ALTER TABLE {outbox} DROP CONSTRAINT \"Events_event_legal\"");
+        write("", 1);
+        publish(reject(TYPE_MISSING));
         write("order", 2, 3, 4);
         assertThat(drain()).isEmpty();
         assertThat(rows.oldest()).isEmpty();
 
-        write("odrer", 1);
-        assertThat(publish(reject(TYPE_NOT_ALLOWED))).containsExactly(1);
+        write(" ", 1);
+        assertThat(publish(reject(TYPE_MISSING))).containsExactly(1);
         assertThat(drain()).isEmpty();
         write("order", 5, 1);
         reject(PAYLOAD_MISSING);
@@ -87,6 +89,15 @@ class RelayQueuesIT extends EachPostgresVersion {
 
         assertThat(drain()).containsExactly(1, 2, 3, 4, 5);
         assertThat(operator.exists("SELECT FROM {outbox_waiting}")).isFalse();
+    }
+
+    @Test
+    void aRefusedTypeHoldsOnlyItself() throws SQLException {
+        write("ordr", 1, 2);
+        publish(reject(TYPE_NOT_ALLOWED));
+        write("order", 3);
+
+        assertThat(drain()).containsExactly(3);
     }
 
     @Test
@@ -136,7 +147,7 @@ class RelayQueuesIT extends EachPostgresVersion {
     void retentionKeepsTheRowOfALetter() throws SQLException {
         write("order", 1, 2);
         List<EventRow> next = poll(Set.of());
-        List<Letter> letters = List.of(new Letter(next.get(0), PAYLOAD_MISSING.name(), false, false));
+        List<Letter> letters = List.of(new Letter(next.get(0), PAYLOAD_MISSING.name(), false));
         CleanUp cleanUp = new CleanUp(source, Duration.ZERO, 10, 1_000_000);
         new LetterRows(sql, 0).announce(letters, BatchNote.of(1, next));
         publish(next);
@@ -177,7 +188,7 @@ class RelayQueuesIT extends EachPostgresVersion {
     void theRowOfAnIncompleteDeadLetterIsCopiedWhereMaintenanceIsInstalled() throws SQLException {
         write("order", 1);
         List<EventRow> next = poll(Set.of());
-        List<Letter> letters = List.of(new Letter(next.get(0), "RECORD_TOO_LARGE", false, true));
+        List<Letter> letters = List.of(new Letter(next.get(0), "RECORD_TOO_LARGE", true));
         new LetterRows(sql, 0).announce(letters, BatchNote.of(1, next));
 
         database.install(SqlScripts.bundled()
@@ -200,7 +211,7 @@ class RelayQueuesIT extends EachPostgresVersion {
     /** Prepares a batch in which the next event is a letter. */
     private List<EventRow> reject(DeadLetterReason reason) throws SQLException {
         EventRow row = poll(Set.of()).get(0);
-        holds.hold(List.of(new Letter(row, reason.name(), reason.blamesType(), false)));
+        holds.hold(List.of(new Letter(row, reason.name(), false)));
         return List.of(row);
     }
 

@@ -30,10 +30,15 @@ public record HoldTables(List<TableName> outboxes) {
                 min(held_at), count(*) FILTER (WHERE reason IS NULL),
                 coalesce((array_agg(event_id ORDER BY place) FILTER (WHERE reason IS NULL))[1:%d], '{}')
             FROM %s AS waiting WHERE NOT releasing AND aggregate_id = coalesce(?::text, aggregate_id)
-            GROUP BY aggregate_id ORDER BY min(held_at), aggregate_id LIMIT ? OFFSET ?""";
+            GROUP BY aggregate_id, held_type ORDER BY min(held_at), aggregate_id, held_type LIMIT ? OFFSET ?""";
     private static final String COUNT = """
             SELECT count(*), coalesce(sum(events), 0) FROM (
-                SELECT count(*) FILTER (WHERE reason IS NULL) AS events FROM %s AS waiting WHERE NOT releasing GROUP BY aggregate_id) AS held""";
+                SELECT count(*) FILTER (WHERE reason IS NULL) AS events FROM %s AS waiting WHERE NOT releasing GROUP BY aggregate_id, held_type) AS held""";
+
+    /** Adds {@code held_type}, which identifies a held aggregate together with its id. It is empty if a dead letter holds all types. */
+    private static final String BY_AGGREGATE = """
+            (SELECT *, CASE WHEN bool_or(aggregate_type = '' AND reason IS NOT NULL) OVER (PARTITION BY aggregate_id)
+                THEN '' ELSE aggregate_type END AS held_type FROM %s AS waiting)""";
 
     /**
      * Finds the outboxes that have hold tables. Tables that the role cannot read are omitted if their size shows that they are
@@ -84,6 +89,11 @@ public record HoldTables(List<TableName> outboxes) {
                 .collect(Collectors.joining(" UNION ALL ", "(", ")"));
     }
 
+    /** As {@link #waiting}, with the column of {@link #BY_AGGREGATE}. */
+    public String byAggregate(List<String> slots) {
+        return BY_AGGREGATE.formatted(waiting(slots));
+    }
+
     /**
      * An aggregate whose events wait for a dead letter.
      *
@@ -101,7 +111,7 @@ public record HoldTables(List<TableName> outboxes) {
                 ? List.of()
                 : Sql.list(
                         connection,
-                        LIST.formatted(events, waiting(slots)),
+                        LIST.formatted(events, byAggregate(slots)),
                         row -> new Held(
                                 row.getString(1),
                                 row.getString(2),
@@ -123,7 +133,7 @@ public record HoldTables(List<TableName> outboxes) {
                 ? HeldCount.NONE
                 : Sql.list(
                                 connection,
-                                COUNT.formatted(waiting(slots)),
+                                COUNT.formatted(byAggregate(slots)),
                                 row -> new HeldCount(row.getLong(1), row.getLong(2)))
                         .get(0);
     }

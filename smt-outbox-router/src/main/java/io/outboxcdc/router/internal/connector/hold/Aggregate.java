@@ -2,7 +2,6 @@ package io.outboxcdc.router.internal.connector.hold;
 
 import io.outboxcdc.router.internal.smt.decode.OutboxEvent;
 import io.outboxcdc.router.internal.smt.model.BinaryText;
-import io.outboxcdc.router.internal.smt.model.DeadLetterReason;
 import io.outboxcdc.router.internal.smt.model.RecordSize;
 import org.apache.kafka.connect.data.Struct;
 import org.apache.kafka.connect.data.Values;
@@ -17,11 +16,9 @@ import java.util.UUID;
  * Identifies an aggregate in bounded space.
  *
  * @param key a digest of the aggregate id
- * @param type {@link #ANY_TYPE} if it is missing or in doubt
+ * @param type as written. It is empty if it is missing, and a dead letter then holds its key in all types
  */
 record Aggregate(UUID key, String type) {
-
-    static final String ANY_TYPE = "";
 
     /** Longer than any topic name. */
     private static final int LONGEST_TYPE = 255;
@@ -47,9 +44,5 @@ record Aggregate(UUID key, String type) {
             return Values.convertToString(struct.schema(), struct);
         }
         return value == null || value.toString().isBlank() ? "" : value.toString();
-    }
-
-    Aggregate heldFor(DeadLetterReason reason) {
-        return reason.blamesType() ? new Aggregate(key, ANY_TYPE) : this;
     }
 }

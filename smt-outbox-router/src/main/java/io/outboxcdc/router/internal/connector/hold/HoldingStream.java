@@ -186,7 +186,7 @@ final class HoldingStream {
             return true;
         }
         Arrival letter = new Arrival(
-                (SourceRecord) record, verdict.event(), aggregate.get().heldFor(verdict.reason()));
+                (SourceRecord) record, verdict.event(), aggregate.get());
         boolean overLimit =
                 held.size() >= maxHeld && !held.contains(letter.aggregate().key());
         boolean stored = switch (batch.admission(letter.step(), overLimit)) {

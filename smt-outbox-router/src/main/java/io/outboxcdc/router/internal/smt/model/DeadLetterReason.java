@@ -82,18 +82,4 @@ public enum DeadLetterReason {
         this.meaning = meaning;
         this.remedy = remedy;
     }
-
-    /** Whether the row's aggregate type may be wrong, so that only its key identifies the aggregate. */
-    public boolean blamesType() {
-        return switch (this) {
-            case TYPE_MISSING,
-                    TYPE_NOT_ALLOWED,
-                    TYPE_NOT_MATCHED,
-                    TOPIC_ILLEGAL,
-                    TOPIC_RESERVED,
-                    TOPIC_COLLIDES,
-                    TOO_MANY_TOPICS -> true;
-            default -> false;
-        };
-    }
 }
