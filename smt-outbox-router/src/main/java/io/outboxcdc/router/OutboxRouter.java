@@ -5,6 +5,7 @@ import io.debezium.transforms.outbox.EventRouter;
 import io.outboxcdc.router.internal.StopTaskError;
 import io.outboxcdc.router.internal.connector.task.StockTaskLink;
 import io.outboxcdc.router.internal.link.RejectedException;
+import io.outboxcdc.router.internal.link.Routed;
 import io.outboxcdc.router.internal.link.TaskLink;
 import io.outboxcdc.router.internal.link.TaskThread;
 import io.outboxcdc.router.internal.metrics.FallbackMetrics;
@@ -18,7 +19,6 @@ import io.outboxcdc.router.internal.smt.decode.DropRule;
 import io.outboxcdc.router.internal.smt.model.Masking;
 import io.outboxcdc.router.internal.smt.route.DeadLetterRecord;
 import io.outboxcdc.router.internal.smt.route.Router;
-import io.outboxcdc.router.internal.smt.route.RowProtection;
 import io.outboxcdc.router.internal.smt.route.Verdict;
 import io.outboxcdc.router.internal.smt.route.WholeCopyRule;
 import io.outboxcdc.router.internal.smt.validate.SettingsReader;
@@ -40,7 +40,6 @@ import java.util.Arrays;
 import java.util.HashMap;
 import java.util.Map;
 import java.util.Optional;
-import java.util.function.Supplier;
 
 /**
  * Routes each row inserted into a PostgreSQL outbox table to the topic of its aggregate type, keyed by the aggregate
@@ -145,7 +144,21 @@ public final class OutboxRouter<R extends ConnectRecord<R>> extends EventRouter<
         return binding;
     }
 
+    @SuppressWarnings("unchecked") // the task passes only records of this type, and newRecord keeps it
     private @Nullable R route(R record, Binding bound) {
+        Routed routed = bound.task.route(record, change -> prepare((R) change, bound));
+        if (routed.verdict() instanceof Verdict.Publish event) {
+            counts.published(event);
+        } else if (routed.verdict() instanceof Verdict.DeadLetter letter) {
+            counts.deadLetter(letter.reason());
+        } else if (routed.verdict() instanceof Verdict.Drop dropped) {
+            drop(dropped.change(), bound.settings);
+        }
+        return (R) routed.output();
+    }
+
+    /** Stores and counts nothing, because the task may call it for a record that Connect has not reached. */
+    private Routed prepare(R record, Binding bound) {
         Verdict verdict = bound.settings.onInvalidEvent() == Choice.OnInvalidEvent.HOLD && !bound.lacksDefaultHolds()
                 ? bound.task.decideWithHolds(record, bound.router)
                 : bound.router.decide(record);
@@ -155,25 +168,20 @@ public final class OutboxRouter<R extends ConnectRecord<R>> extends EventRouter<
         if (verdict instanceof Verdict.DeadLetter letter) {
             return deadLetter(record, letter, bound);
         }
-        if (verdict instanceof Verdict.Drop dropped) {
-            drop(dropped.change(), bound.settings);
-        }
-        return verdict instanceof Verdict.PassThrough ? record : null;
+        return new Routed(verdict, verdict instanceof Verdict.PassThrough ? record : null);
     }
 
-    private @Nullable R publish(R record, Verdict.Publish verdict, Binding bound) {
+    private Routed publish(R record, Verdict.Publish verdict, Binding bound) {
         try {
-            R event = bound.task.publish(
-                    verdict.replace(record), verdict, bound.settings.expansion().isPresent());
-            counts.published(verdict);
-            return event;
+            boolean expanded = bound.settings.expansion().isPresent();
+            return new Routed(verdict, bound.task.publish(verdict.replace(record), expanded));
         } catch (RejectedException e) {
             return deadLetter(
                     record, new Verdict.DeadLetter(verdict.event(), e.reason, Optional.empty(), e.why), bound);
         }
     }
 
-    private @Nullable R deadLetter(R record, Verdict.DeadLetter verdict, Binding bound) {
+    private Routed deadLetter(R record, Verdict.DeadLetter verdict, Binding bound) {
         if (bound.settings.onInvalidEvent() == Choice.OnInvalidEvent.FAIL) {
             throw new RequestedFailure(new DataException(
                     DeadLetterRecord.message(verdict) + " To send such rows to a dead-letter topic instead, set "
@@ -191,19 +199,10 @@ public final class OutboxRouter<R extends ConnectRecord<R>> extends EventRouter<
         Masking masking = bound.settings.unmaskedLetters() ? Masking.NONE : bound.task.masking(record);
         Map<String, ?> offset = record instanceof SourceRecord source ? source.sourceOffset() : null;
         DeadLetterRecord letter = bound.router.deadLetter(verdict, masking, offset == null ? Map.of() : offset);
-        WholeCopyRule rule = new WholeCopyRule(bound.settings);
-        Supplier<RowProtection> keepRow = () -> bound.task.keepOnlyCopy(record, verdict);
-        rule.enforce(verdict, letter, keepRow);
-        if (!bound.task.admitDeadLetter(record, verdict)) {
-            return null;
-        }
         // Only now is the topic known, since a later transform can rename it.
         R sent = bound.task.publishDeadLetter(letter.replace(record));
-        if (!bound.task.keepsLetters(sent.topic())) {
-            rule.enforceOnExpiry(verdict, sent.topic(), keepRow);
-        }
-        counts.deadLetter(verdict.reason());
-        return sent;
+        Optional<String> expiring = Optional.of(sent.topic()).filter(topic -> !bound.task.keepsLetters(topic));
+        return new Routed(verdict, sent, Optional.of(new WholeCopyRule(bound.settings, verdict, letter, expiring)));
     }
 
     private void drop(Change.OfOutbox change, Settings settings) {

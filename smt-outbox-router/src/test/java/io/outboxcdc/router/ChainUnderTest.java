@@ -9,7 +9,6 @@ import io.outboxcdc.router.internal.connector.output.Stage;
 import io.outboxcdc.router.internal.link.RejectedException;
 import io.outboxcdc.router.internal.link.TaskLink;
 import io.outboxcdc.router.internal.link.TaskThread;
-import io.outboxcdc.router.internal.smt.route.Verdict;
 import io.outboxcdc.router.internal.smt.topic.TopicCatalog;
 import org.apache.kafka.connect.connector.ConnectRecord;
 import org.apache.kafka.connect.source.SourceRecord;
@@ -91,8 +90,7 @@ final class ChainUnderTest implements TaskLink {
 
     @Override
     @SuppressWarnings("unchecked")
-    public <R extends ConnectRecord<R>> @Nullable R publish(R event, Verdict.Publish verdict, boolean expanded)
-            throws RejectedException {
+    public <R extends ConnectRecord<R>> @Nullable R publish(R event, boolean expanded) throws RejectedException {
         return (R) Objects.requireNonNull(chain).finishEvent((SourceRecord) event, expanded);
     }
 

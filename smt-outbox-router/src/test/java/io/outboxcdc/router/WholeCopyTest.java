@@ -1,10 +1,10 @@
 package io.outboxcdc.router;
 
+import io.outboxcdc.router.internal.link.Routed;
 import io.outboxcdc.router.internal.link.TaskLink;
 import io.outboxcdc.router.internal.link.TaskThread;
 import io.outboxcdc.router.internal.smt.decode.Column;
 import io.outboxcdc.router.internal.smt.route.RowProtection;
-import io.outboxcdc.router.internal.smt.route.Verdict;
 import org.apache.kafka.connect.connector.ConnectRecord;
 import org.apache.kafka.connect.data.Schema;
 import org.apache.kafka.connect.data.SchemaBuilder;
@@ -19,6 +19,7 @@ import org.junit.jupiter.params.provider.MethodSource;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
+import java.util.function.Function;
 
 import static io.outboxcdc.router.OutboxRow.aRow;
 import static org.assertj.core.api.Assertions.assertThat;
@@ -102,8 +103,10 @@ class WholeCopyTest {
     private static void answer(RowProtection result) {
         TaskThread.bind(new TaskLink() {
             @Override
-            public RowProtection keepOnlyCopy(ConnectRecord<?> change, Verdict.DeadLetter verdict) {
-                return result;
+            public Routed route(ConnectRecord<?> change, Function<ConnectRecord<?>, Routed> router) {
+                Routed routed = router.apply(change);
+                routed.letter().ifPresent(letter -> letter.enforce(result));
+                return routed;
             }
         });
     }

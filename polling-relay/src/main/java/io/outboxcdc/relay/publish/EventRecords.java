@@ -8,7 +8,6 @@ import io.outboxcdc.router.OutboxRouter;
 import io.outboxcdc.router.internal.smt.config.Choice;
 import io.outboxcdc.router.internal.smt.config.Settings;
 import io.outboxcdc.router.internal.smt.model.BinaryText;
-import io.outboxcdc.router.internal.smt.model.DeadLetterReason;
 import io.outboxcdc.router.internal.smt.model.HeaderNames;
 import io.outboxcdc.router.internal.smt.route.DeadLetterRecord;
 import io.outboxcdc.router.internal.smt.validate.SettingsReader;
@@ -130,7 +129,6 @@ public final class EventRecords {
         String reason =
                 new String(record.headers().lastHeader(DEAD_LETTER_HEADER).value(), StandardCharsets.UTF_8);
         boolean omitsValue = new String(record.value(), StandardCharsets.UTF_8).contains(DeadLetterRecord.OMITTED);
-        return Optional.of(
-                new Letter(row, reason, omitsValue));
+        return Optional.of(new Letter(row, reason, omitsValue));
     }
 }

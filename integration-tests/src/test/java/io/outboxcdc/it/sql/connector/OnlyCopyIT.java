@@ -115,7 +115,6 @@ class OnlyCopyIT extends EachPostgresVersion {
                 writer.commit();
 
                 assertThat(delivery.get()).isTrue();
-                worker.deliver(); // the rest of a batch that took so long is postponed
                 assertKept(worker, id);
             }
         }

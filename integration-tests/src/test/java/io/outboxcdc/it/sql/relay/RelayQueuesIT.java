@@ -73,7 +73,10 @@ class RelayQueuesIT extends EachPostgresVersion {
 
     @Test
     void aRedriveKeepsItsPlaceWhenItIsRejectedAgainAndAcrossCrashes() throws SQLException {
-        operator.run("ALTER TABLE {outbox} DROP CONSTRAINT \"Events_event_legal\"");
+        for (String check : operator.run(
+                "SELECT quote_ident(conname) FROM pg_constraint WHERE conrelid = ?::regclass AND contype = 'c'", TABLE.sql())) {
+            operator.run("ALTER TABLE {outbox} DROP CONSTRAINT " + check);
+        }
         write("", 1);
         publish(reject(TYPE_MISSING));
         write("order", 2, 3, 4);

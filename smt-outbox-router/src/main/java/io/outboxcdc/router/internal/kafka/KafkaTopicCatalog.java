@@ -17,6 +17,7 @@ import org.slf4j.LoggerFactory;
 
 import java.time.Duration;
 import java.util.HashMap;
+import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
@@ -72,6 +73,7 @@ public final class KafkaTopicCatalog implements TopicCatalog {
     private final Map<String, Cached<TopicLimits>> limits = new ConcurrentHashMap<>();
     private Cached<Set<String>> names = new Cached<>(Set.of(), Duration.ZERO);
     private final Map<String, Cached<Request>> prefetched = new HashMap<>();
+    private final Set<String> readSinceRefresh = new HashSet<>();
     private long refreshedNanos = System.nanoTime();
     private volatile boolean warned;
     private volatile boolean denied;
@@ -87,8 +89,9 @@ public final class KafkaTopicCatalog implements TopicCatalog {
         return listsEventTopics;
     }
 
-    /** Renews the limits in the background when that is due, so that {@link #limits} need not wait. Never blocks. */
+    /** Renews the limits in the background when that is due, so that {@link #limits} need not wait. Call it before each batch is read. Never blocks. */
     public void refreshAhead() {
+        readSinceRefresh.clear();
         if (System.nanoTime() - refreshedNanos < REFRESH_INTERVAL.toNanos()) {
             return;
         }
@@ -135,7 +138,10 @@ public final class KafkaTopicCatalog implements TopicCatalog {
 
     @Override
     public TopicLimits freshLimits(String topic) {
-        read(List.of(topic));
+        // One answer is newer than all rows of a batch, however many of them exceed the limits.
+        if (readSinceRefresh.add(topic) || lastKnown(topic).equals(TopicLimits.UNKNOWN)) {
+            read(List.of(topic));
+        }
         return lastKnown(topic);
     }
 

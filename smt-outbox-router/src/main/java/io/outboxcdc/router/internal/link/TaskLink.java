@@ -13,6 +13,7 @@ import org.jspecify.annotations.Nullable;
 
 import java.util.Map;
 import java.util.Optional;
+import java.util.function.Function;
 
 /**
  * Everything that the SMT asks of its task. These calls may query, write and wait, which the {@link Router} never does itself. The
@@ -35,6 +36,13 @@ public interface TaskLink extends SourceCatalog {
                 + " Connect, and the tables of: outboxctl holds install");
     }
 
+    /** Applies {@code router} to a change. For a dead letter, it first stores what a redrive needs, and enforces its rule. */
+    default Routed route(ConnectRecord<?> change, Function<ConnectRecord<?>, Routed> router) {
+        Routed routed = router.apply(change);
+        routed.letter().ifPresent(letter -> letter.enforce(RowProtection.UNSUPPORTED));
+        return routed;
+    }
+
     /** The verdict under {@code on.invalid.event=hold}, where it also depends on the aggregate's earlier events. */
     default Verdict decideWithHolds(ConnectRecord<?> change, Router router) {
         throw new ConnectException(TaskCode.HOLD_UNSUPPORTED.message(
@@ -47,19 +55,8 @@ public interface TaskLink extends SourceCatalog {
      *
      * @param expanded whether the value's schema is inferred from each row
      */
-    default <R extends ConnectRecord<R>> @Nullable R publish(R event, Verdict.Publish verdict, boolean expanded)
-            throws RejectedException {
+    default <R extends ConnectRecord<R>> @Nullable R publish(R event, boolean expanded) throws RejectedException {
         return event;
-    }
-
-    /** Records the row of an incomplete dead letter as kept, if it exists. Waits until the database has committed that. */
-    default RowProtection keepOnlyCopy(ConnectRecord<?> change, Verdict.DeadLetter verdict) {
-        return RowProtection.UNSUPPORTED;
-    }
-
-    /** Stores what a redrive needs, and returns whether the dead letter may be sent now. If not, the task offers the change again. */
-    default boolean admitDeadLetter(ConnectRecord<?> change, Verdict.DeadLetter verdict) {
-        return true;
     }
 
     /** Returns the record that Connect is to send for a dead letter, which is never dropped or rejected. */

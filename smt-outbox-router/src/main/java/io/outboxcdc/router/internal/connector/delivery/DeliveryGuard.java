@@ -193,9 +193,4 @@ public final class DeliveryGuard {
     public Optional<OutageWait> outageWait() {
         return outageWait;
     }
-
-    /** Runs the action on the task's thread before each Kafka transaction commits. */
-    public void beforeCommit(Runnable action) {
-        watch.producer.beforeCommit(action);
-    }
 }

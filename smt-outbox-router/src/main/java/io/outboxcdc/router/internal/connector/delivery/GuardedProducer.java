@@ -60,7 +60,6 @@ final class GuardedProducer {
     private final Optional<LossDetector> losses;
     private final Optional<TransactionAcks> acks;
     private final AtomicLong sends = new AtomicLong();
-    private volatile Runnable beforeCommit = () -> {};
 
     /** {@code offsetsTopic} is present only with exactly-once, where this producer writes records and offsets in transactions. */
     GuardedProducer(
@@ -100,10 +99,6 @@ final class GuardedProducer {
                         throw errors.explain(e);
                     }
                 });
-    }
-
-    void beforeCommit(Runnable action) {
-        beforeCommit = action;
     }
 
     /** Sends the rest of the previous poll. It may then pause briefly, while Kafka completes the last transaction. */
@@ -212,7 +207,6 @@ final class GuardedProducer {
      */
     private @Nullable Object commit(Method method, Object[] arguments) throws Throwable {
         grouped.release();
-        beforeCommit.run();
         PendingWrites.Counter write = pending.start(offsetsTopic.orElseThrow());
         try {
             sender.flush();

@@ -2,6 +2,7 @@ package io.outboxcdc.router.internal.connector.hold;
 
 import io.outboxcdc.router.internal.connector.delivery.StreamErrors;
 import io.outboxcdc.router.internal.connector.output.OutageWait;
+import io.outboxcdc.sql.internal.task.SqlTransactions;
 import io.outboxcdc.sql.internal.task.TaskCode;
 import org.apache.kafka.connect.errors.ConnectException;
 import org.slf4j.Logger;
@@ -43,6 +44,13 @@ public record DatabaseRetry(Optional<OutageWait> worker) {
                 }
             }
         }
+    }
+
+    void run(String purpose, SqlTransactions.Action<RuntimeException> action) {
+        call(purpose, () -> {
+            action.run();
+            return true;
+        });
     }
 
     /** Whether the error ends without a change of settings. */

@@ -3,6 +3,7 @@ package io.outboxcdc.router.internal.connector.hold;
 import io.outboxcdc.router.internal.smt.model.DeadLetterReason;
 
 import java.sql.SQLException;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.UUID;
 import java.util.function.Function;
@@ -20,33 +21,40 @@ record HoldLedger(HoldSession session, StoredSchemas schemas) {
             INSERT INTO {held} (slot_name, hold_key, aggregate_type, aggregate_id, event_id, source_lsn, place, added_step, reason, schema_id, change)
             """;
 
-    /** Returns those keys of the followers under which a dead letter now has a redrive. */
-    List<UUID> append(List<Arrival> followers) throws SQLException {
+    record Letter(Arrival arrival, DeadLetterReason reason) {}
+
+    /** Adds events of the stream, and returns those of their keys under which a dead letter now has a redrive. */
+    List<UUID> append(List<Letter> letters, List<Arrival> followers) throws SQLException {
+        List<Arrival> arrivals = new ArrayList<>(followers);
+        letters.forEach(letter -> arrivals.add(letter.arrival));
+        // A dead letter has neither of the first two, and a follower has no reason.
+        String[] schemaIds = new String[arrivals.size()];
+        byte[][] changes = new byte[followers.size()][];
+        String[] reasons = new String[arrivals.size()];
+        for (int i = 0; i < letters.size(); i++) {
+            reasons[followers.size() + i] = letters.get(i).reason.name();
+        }
         return session.write(() -> {
-            insertFollowers(followers);
-            return new HeldRedrives(session).keysWithRedrives(followers);
+            for (int i = 0; i < followers.size(); i++) {
+                schemaIds[i] = schemas.store(followers.get(i).record().valueSchema());
+                changes[i] = StoredChange.write(followers.get(i).record());
+            }
+            insert(arrivals, reasons, schemaIds, changes);
+            return new HeldRedrives(session).keysWithRedrives(arrivals);
         });
     }
 
-    /** Returns the dead letter's key if it already has a redrive. */
-    List<UUID> hold(Arrival letter, DeadLetterReason reason, List<Arrival> followers) throws SQLException {
-        return session.write(() -> {
-            insert(List.of(letter), reason.name(), new String[0], new byte[0][]); // unnest pads these with NULL
-            insertFollowers(followers);
-            return new HeldRedrives(session).keysWithRedrives(List.of(letter));
-        });
-    }
-
-    /** Turns a released event that the router rejected into a dead letter at its place. Each arrival has the step of its release. */
-    void holdAgain(Arrival letter, DeadLetterReason reason, List<Arrival> followers) throws SQLException {
+    /** Turns released events that the router rejected into dead letters at their places. Each arrival has the step of its release. */
+    void holdAgain(List<Letter> letters, List<Arrival> followers) throws SQLException {
+        // A copy is added at the step of the release, so that undoing the release also deletes it.
+        String copyAsLetters = INSERT + """
+                SELECT slot_name, hold_key, aggregate_type, aggregate_id, event_id, source_lsn, place, step AS added_step, why, NULL, NULL
+                FROM unnest(?::bigint[], ?::text[]) AS letter (step, why),
+                    LATERAL (SELECT * FROM {held} WHERE removed_step = step OFFSET 0) AS released
+                WHERE slot_name = {slot}""";
         session.write(() -> {
-            // The copy is added at the step of the release, so that undoing the release also deletes it.
-            // Its type can differ from the row's: it is empty if the reason casts doubt on the type.
-            String copyAsLetter = INSERT + """
-                    SELECT slot_name, hold_key, ? AS aggregate_type, aggregate_id, event_id, source_lsn, place, removed_step AS added_step,
-                        ? AS reason, NULL, NULL
-                    FROM {held} WHERE slot_name = {slot} AND removed_step = ?""";
-            session.execute(copyAsLetter, letter.aggregate().type(), reason.name(), letter.step());
+            session.execute(
+                    copyAsLetters, texts(letters, letter -> letter.arrival.step()), texts(letters, Letter::reason));
             return session.execute(
                     "UPDATE {held} SET removed_step = NULL WHERE slot_name = {slot} AND removed_step = ANY (?)",
                     followers.stream().mapToLong(Arrival::step).toArray());
@@ -61,34 +69,21 @@ record HoldLedger(HoldSession session, StoredSchemas schemas) {
         });
     }
 
-    private void insertFollowers(List<Arrival> followers) throws SQLException {
-        if (followers.isEmpty()) {
-            return;
-        }
-        String[] schemaIds = new String[followers.size()];
-        byte[][] changes = new byte[followers.size()][];
-        for (int i = 0; i < followers.size(); i++) {
-            schemaIds[i] = schemas.store(followers.get(i).record().valueSchema());
-            changes[i] = StoredChange.write(followers.get(i).record());
-        }
-        insert(followers, "", schemaIds, changes);
-    }
-
-    /** Adds rows at the end of their queues. An empty reason is stored as NULL, which marks a follower. */
-    private void insert(List<Arrival> arrivals, String reason, String[] schemaIds, byte[][] changes)
+    /** Adds rows at the end of their queues. unnest pads a shorter array with NULL. */
+    private void insert(List<Arrival> arrivals, String[] reasons, String[] schemaIds, byte[][] changes)
             throws SQLException {
         session.execute(
                 INSERT + """
-                SELECT {slot}, key, type, id, event, lsn, step AS place, step AS added_step, nullif(?, '') AS reason, schema_id, change
-                FROM unnest(?::uuid[], ?::text[], ?::text[], ?::text[], ?::text[], ?::bigint[], ?::uuid[], ?::bytea[])
-                    AS arrival (key, type, id, event, lsn, step, schema_id, change)""",
-                reason,
+                SELECT {slot}, key, type, id, event, lsn, step AS place, step AS added_step, reason, schema_id, change
+                FROM unnest(?::uuid[], ?::text[], ?::text[], ?::text[], ?::text[], ?::bigint[], ?::text[], ?::uuid[], ?::bytea[])
+                    AS arrival (key, type, id, event, lsn, step, reason, schema_id, change)""",
                 texts(arrivals, arrival -> arrival.aggregate().key()),
                 texts(arrivals, arrival -> arrival.aggregate().type()),
                 texts(arrivals, arrival -> Aggregate.text(arrival.event().key())),
                 texts(arrivals, arrival -> Aggregate.text(arrival.event().id())),
                 texts(arrivals, arrival -> arrival.event().source().lsn().orElse("")),
                 arrivals.stream().mapToLong(Arrival::step).toArray(),
+                reasons,
                 schemaIds,
                 changes);
     }

@@ -48,6 +48,11 @@ final class HoldSession implements AutoCloseable {
         T run() throws SQLException;
     }
 
+    @FunctionalInterface
+    interface Statements {
+        void run(Session session) throws SQLException;
+    }
+
     private final StreamSettings settings;
     private final StoredTable tables;
     private @Nullable Session session;
@@ -102,6 +107,19 @@ final class HoldSession implements AutoCloseable {
             }
             return work.run();
         });
+    }
+
+    /** Runs statements that the next transaction commits with its own. After an error it disconnects, which rolls back. */
+    void begin(Statements statements) throws SQLException {
+        try {
+            statements.run(connected());
+        } catch (RowSecurity.HiddenRowsException e) {
+            close();
+            throw TaskHolds.failure(e);
+        } catch (SQLException | RuntimeException e) {
+            close();
+            throw e;
+        }
     }
 
     /** Commits the work. After an error it disconnects, which rolls back. */

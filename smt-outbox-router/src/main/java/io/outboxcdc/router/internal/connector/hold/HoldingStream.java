@@ -8,9 +8,9 @@ import io.outboxcdc.router.internal.smt.decode.ChangeReader;
 import io.outboxcdc.router.internal.smt.decode.Envelope;
 import io.outboxcdc.router.internal.smt.decode.SourceCatalog;
 import io.outboxcdc.router.internal.smt.route.Verdict;
+import io.outboxcdc.router.internal.smt.route.WholeCopyRule;
 import io.outboxcdc.sql.internal.task.HoldPosition;
 import io.outboxcdc.sql.internal.task.TaskCode;
-import org.apache.kafka.connect.connector.ConnectRecord;
 import org.apache.kafka.connect.errors.ConnectException;
 import org.apache.kafka.connect.source.SourceRecord;
 import org.jspecify.annotations.Nullable;
@@ -39,7 +39,7 @@ import java.util.function.LongSupplier;
  * <p>Polls alternate between reading and releasing, so that neither starves the other. After each read, {@link ReleaseTurn} allows
  * one page of releases, and more if the stream is idle or the queues that are being released have grown.
  *
- * <p>The task's thread calls {@link #poll}, and then {@link #admit} for each dead letter of that batch. Only
+ * <p>The task's thread calls {@link #poll}, then {@link #hold} for each dead letter of that batch, and then {@link #store}. Only
  * {@link #committed} may be called by another thread.
  */
 final class HoldingStream {
@@ -55,6 +55,8 @@ final class HoldingStream {
     private final HeldAggregates held;
     private final HoldSteps steps;
     private final ReleaseTurn releaseTurn = new ReleaseTurn();
+    private final List<HoldLedger.Letter> unstoredLetters = new ArrayList<>();
+    private final List<Arrival> unstoredFollowers = new ArrayList<>();
     private OfferedBatch batch = OfferedBatch.ofStream(List.of());
     private @Nullable SourceRecord lastRead; // released events borrow its offset, so none is released before a read
     private @Nullable SQLException failureForNextPoll;
@@ -124,12 +126,12 @@ final class HoldingStream {
         List<SourceRecord> flowing = new ArrayList<>();
         List<Arrival> followers = new ArrayList<>();
         for (SourceRecord record : records) {
-            Arrival.of(record, reader)
+            arrival(record)
                     .filter(arrival -> held.contains(arrival.aggregate().key()))
                     .ifPresentOrElse(followers::add, () -> flowing.add(record));
         }
         if (!followers.isEmpty()) {
-            List<UUID> redrivenKeys = ledger.append(followers);
+            List<UUID> redrivenKeys = ledger.append(List.of(), followers);
             redrivenKeys.forEach(held::markDue);
             steps.markWritten();
         }
@@ -176,58 +178,62 @@ final class HoldingStream {
         return batch;
     }
 
-    /** Holds a dead letter's aggregate, and returns whether the dead letter may be sent now. If not, the next poll takes over. */
-    boolean admit(ConnectRecord<?> record, Verdict.DeadLetter verdict) {
+    /** Holds a dead letter's aggregate in memory, unless the limit of held aggregates postpones the dead letter. */
+    void hold(SourceRecord record, Verdict.DeadLetter verdict) {
         // A released event stays in its queue even if the key column has changed since.
         Optional<Aggregate> aggregate =
                 batch.findReleased(record).map(Arrival::aggregate).or(() -> Aggregate.of(verdict.event()));
-        boolean alreadyHeld = batch.verdict(record).isPresent(); // Connect transforms again after a failed send
-        if (aggregate.isEmpty() || alreadyHeld) {
-            return true;
+        if (aggregate.isEmpty()) {
+            return;
         }
-        Arrival letter = new Arrival(
-                (SourceRecord) record, verdict.event(), aggregate.get());
+        Arrival letter = new Arrival(record, verdict.event(), aggregate.get());
         boolean overLimit =
                 held.size() >= maxHeld && !held.contains(letter.aggregate().key());
-        boolean stored = switch (batch.admission(letter.step(), overLimit)) {
-            case SEND -> tryToStore(letter, verdict);
-            case POSTPONE -> false;
+        switch (batch.admission(letter.step(), overLimit)) {
+            case SEND -> {
+                List<Arrival> followers = batch.holdFollowersOf(letter, this::arrival);
+                held.add(letter.aggregate());
+                followers.forEach(follower -> held.addFollower(follower.aggregate()));
+                unstoredLetters.add(new HoldLedger.Letter(letter, verdict.reason()));
+                unstoredFollowers.addAll(followers);
+            }
+            case POSTPONE -> batch.postponeFrom(letter.step());
             case FAIL ->
                 throw new ConnectException(TaskCode.HOLD_LIMIT.message(held.size()
                         + " aggregates are held, and another event is invalid (" + verdict.reason()
                         + "). Nothing is lost. Raise the router's " + RouterOption.MAX_HELD.key
                         + ", then run outboxctl deadletters list."));
-        };
-        if (!stored) {
-            batch.postponeFrom(letter.step());
         }
-        return stored;
     }
 
-    private boolean tryToStore(Arrival letter, Verdict.DeadLetter verdict) {
+    /** Commits the new holds together with the kept rows of {@code letters}. After a failure, it postpones the batch from {@code first} on. */
+    void store(SourceRecord first, List<WholeCopyRule> letters, KeptRowWriter rows) {
+        if (unstoredLetters.isEmpty()) {
+            rows.keep(letters);
+            return;
+        }
+        rows.keepWith(session, letters);
         try {
-            store(letter, verdict);
-            return true;
+            if (batch.isReleasedPage()) {
+                ledger.holdAgain(unstoredLetters, unstoredFollowers);
+                // A follower may be a redrive, or of another aggregate type.
+                unstoredLetters.forEach(
+                        letter -> held.markDue(letter.arrival().aggregate().key()));
+            } else {
+                ledger.append(unstoredLetters, unstoredFollowers).forEach(held::markDue);
+            }
+            steps.markWritten();
         } catch (SQLException e) {
-            // Only a failed poll makes Debezium restart the stream. A new instance reads the record again.
+            // Only a failed poll makes Debezium restart the stream. A new instance reads the records again.
             failureForNextPoll = e;
-            return false;
+            batch.postponeFrom(RecordOffset.stepOf(first));
         }
+        unstoredLetters.clear();
+        unstoredFollowers.clear();
     }
 
-    private void store(Arrival letter, Verdict.DeadLetter verdict) throws SQLException {
-        List<Arrival> followers = batch.followersOf(letter, reader);
-        if (batch.isReleasedPage()) {
-            ledger.holdAgain(letter, verdict.reason(), followers);
-            held.markDue(letter.aggregate().key()); // a follower may be a redrive, or of another aggregate type
-        } else {
-            List<UUID> redrivenKeys = ledger.hold(letter, verdict.reason(), followers);
-            redrivenKeys.forEach(held::markDue);
-        }
-        steps.markWritten();
-        held.add(letter.aggregate());
-        followers.forEach(follower -> held.addFollower(follower.aggregate()));
-        batch.markHeld(letter, verdict, followers);
+    private Optional<Arrival> arrival(SourceRecord record) {
+        return Arrival.of(record, reader);
     }
 
     /** The position up to which every record was sent or is in the ledger. The task's thread asks when it reconnects. */

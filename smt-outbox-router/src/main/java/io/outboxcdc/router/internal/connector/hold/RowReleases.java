@@ -63,7 +63,7 @@ final class RowReleases {
         }
     }
 
-    void beforeCommit() {
+    void committed() {
         committed.addAll(uncommitted);
         uncommitted.clear();
     }
@@ -72,10 +72,6 @@ final class RowReleases {
         return !committed.isEmpty();
     }
 
-    /**
-     * Releases the rows of committed events. Call it only before a poll, which proves that the commit succeeded: Connect ends the
-     * task otherwise.
-     */
     void write(Session session) throws SQLException {
         for (Map.Entry<String, StoredTable> outbox : outboxes.entrySet()) {
             String[] ids = committed.stream()

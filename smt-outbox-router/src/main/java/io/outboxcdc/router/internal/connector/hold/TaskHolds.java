@@ -125,9 +125,13 @@ public final class TaskHolds {
         return stream.orElseThrow().batch().decide(change, router);
     }
 
-    /** Holds a dead letter's aggregate, and returns whether the dead letter may be sent now. */
-    public boolean admit(ConnectRecord<?> record, Verdict.DeadLetter letter) {
-        return stream.isEmpty() || stream.get().admit(record, letter);
+    /** Whether the record must be dropped, because a later poll returns it. */
+    public boolean withholds(ConnectRecord<?> record) {
+        return stream.isPresent() && stream.get().batch().withholds(record);
+    }
+
+    Optional<HoldingStream> stream() {
+        return stream;
     }
 
     public boolean isReleasing() {

@@ -19,6 +19,7 @@
  *       stores an offset for steps that were undone, the next stream starts at the slot instead, however often its
  *       successors have started since.
  *   <li>A follower that no longer fits the settings is published as it was held, or becomes a dead letter. Other aggregates flow.
+ *   <li>A batch's holds and kept rows take one commit, before its first dead letter is sent.
  *   <li>A dead letter that omits a value waits until its row is found and protected from retention. If that is impossible, the
  *       task fails.
  *   <li>The task releases a kept row only for its own slot, and only after Kafka has committed that event to its topic.

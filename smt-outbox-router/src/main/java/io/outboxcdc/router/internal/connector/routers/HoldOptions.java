@@ -8,6 +8,7 @@ import io.outboxcdc.router.internal.smt.topic.TopicCatalog;
 import io.outboxcdc.router.internal.smt.validate.SettingsReader;
 import io.outboxcdc.sql.internal.task.TaskCode;
 import org.apache.kafka.connect.errors.ConnectException;
+import org.apache.kafka.connect.source.SourceRecord;
 
 import java.util.ArrayList;
 import java.util.Arrays;
@@ -17,6 +18,7 @@ import java.util.Map;
 import java.util.Objects;
 import java.util.Optional;
 import java.util.Set;
+import java.util.function.Predicate;
 import java.util.stream.Collectors;
 
 /** Finds the router that holds in a connector's configuration, and the settings under which holding would be unsafe. */
@@ -51,7 +53,7 @@ public record HoldOptions(Map<String, String> config) {
         List<String> needs = new ArrayList<>();
         // The router must come first: the task reads keys from untransformed records, and relies on the router to drop
         // any record that is held.
-        if (!transforms().get(0).equals(prefix) || routers().size() > 1) {
+        if (!startsWithOnlyRouter()) {
             needs.add("one router, as the first of transforms");
         }
         if (!value(prefix + "predicate").isEmpty()) {
@@ -74,6 +76,17 @@ public record HoldOptions(Map<String, String> config) {
             needs.add("a snapshot.mode that streams");
         }
         return needs;
+    }
+
+    /** Which of a poll's records reach the only router, unchanged. Empty if the task cannot tell. */
+    public Optional<Predicate<SourceRecord>> routerInput() {
+        return startsWithOnlyRouter() && value(routers().get(0) + "predicate").isEmpty()
+                ? Optional.of(record -> true)
+                : Optional.empty();
+    }
+
+    private boolean startsWithOnlyRouter() {
+        return routers().equals(transforms().subList(0, 1));
     }
 
     /** The settings of the router that holds if it has the tables. Fails if there are {@link #problems}. */

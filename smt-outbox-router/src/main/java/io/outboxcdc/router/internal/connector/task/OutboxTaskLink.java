@@ -5,6 +5,7 @@ import io.outboxcdc.router.internal.connector.continuity.RewoundOffset;
 import io.outboxcdc.router.internal.connector.continuity.StreamSettings;
 import io.outboxcdc.router.internal.connector.delivery.DeliveryGuard;
 import io.outboxcdc.router.internal.connector.delivery.DisabledSafeguards;
+import io.outboxcdc.router.internal.connector.hold.BatchRouting;
 import io.outboxcdc.router.internal.connector.hold.ColumnCatalog;
 import io.outboxcdc.router.internal.connector.hold.DatabaseRetry;
 import io.outboxcdc.router.internal.connector.hold.KeptRowWriter;
@@ -15,13 +16,13 @@ import io.outboxcdc.router.internal.connector.output.RejectionHistory;
 import io.outboxcdc.router.internal.connector.routers.HoldOptions;
 import io.outboxcdc.router.internal.link.LaterTransforms;
 import io.outboxcdc.router.internal.link.RejectedException;
+import io.outboxcdc.router.internal.link.Routed;
 import io.outboxcdc.router.internal.link.TaskLink;
 import io.outboxcdc.router.internal.link.TaskThread;
 import io.outboxcdc.router.internal.smt.decode.CurrentColumns;
 import io.outboxcdc.router.internal.smt.decode.TableName;
 import io.outboxcdc.router.internal.smt.model.Masking;
 import io.outboxcdc.router.internal.smt.route.Router;
-import io.outboxcdc.router.internal.smt.route.RowProtection;
 import io.outboxcdc.router.internal.smt.route.Verdict;
 import io.outboxcdc.router.internal.smt.topic.TopicCatalog;
 import io.outboxcdc.sql.internal.task.OutboxName;
@@ -33,6 +34,7 @@ import java.sql.SQLException;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.function.Function;
 
 /**
  * The SMT's link to an {@code OutboxConnectorTask}: its holds, kept rows and delivery guard, across Debezium's reconnects. For use by
@@ -44,12 +46,12 @@ public final class OutboxTaskLink implements TaskLink, RejectionHistory {
     private final TaskHolds holds = new TaskHolds();
     private Optional<DeliveryGuard> guard = Optional.empty();
     private Map<String, String> routerDefaults = Map.of();
-    private boolean deferred;
     private boolean maySkip = true;
     private Masking masking = Masking.NONE;
     private Optional<ColumnCatalog> catalog = Optional.empty();
     private Optional<RedriveJournal> journal = Optional.empty();
     private Optional<KeptRowWriter> keptRows = Optional.empty();
+    private Optional<BatchRouting> routing = Optional.empty();
 
     public OutboxTaskLink(DisabledSafeguards disabled) {
         this.disabled = disabled;
@@ -70,15 +72,6 @@ public final class OutboxTaskLink implements TaskLink, RejectionHistory {
     }
 
     /**
-     * Defers protecting the rows of complete dead letters from retention. The returned action protects them, and must run before
-     * each Kafka commit.
-     */
-    public Runnable deferUntilCommit() {
-        deferred = true;
-        return () -> keptRows.ifPresent(KeptRowWriter::beforeKafkaCommit);
-    }
-
-    /**
      * Prepares the kept rows and {@linkplain TaskHolds#start the holds} for a stream that is about to start. If it returns an
      * offset, the stored one is stale, and the start must be repeated with that one.
      */
@@ -88,6 +81,8 @@ public final class OutboxTaskLink implements TaskLink, RejectionHistory {
             DatabaseRetry retry = new DatabaseRetry(guard.flatMap(DeliveryGuard::outageWait));
             keptRows = Optional.of(
                     new KeptRowWriter(stream, () -> new HoldOptions(config).letterLimit(topics()), retry, disabled));
+            routing = Optional.of(
+                    new BatchRouting(holds, keptRows.get(), new HoldOptions(config).routerInput(), exactlyOnce));
             journal = Optional.of(new RedriveJournal(stream, retry));
             catalog = Optional.of(new ColumnCatalog(stream, config, retry));
             maySkip = new HoldOptions(config).toleratesErrors();
@@ -107,7 +102,9 @@ public final class OutboxTaskLink implements TaskLink, RejectionHistory {
         TaskThread.bind(this);
         keptRows.ifPresent(KeptRowWriter::beforePoll);
         try {
-            return holds.poll(source);
+            List<SourceRecord> records = holds.poll(source);
+            routing.ifPresent(batch -> batch.offer(records));
+            return records;
         } catch (SQLException e) {
             throw TaskHolds.failure(e);
         }
@@ -116,6 +113,12 @@ public final class OutboxTaskLink implements TaskLink, RejectionHistory {
     /** Tells the holds that Kafka has committed this offset, so that the changes it covers can become final. */
     public void committed(Map<String, ?> offset) {
         holds.committed(offset);
+    }
+
+    /** As {@link #committed}, on the task's thread, for a Kafka transaction. */
+    public void transactionCommitted(Map<String, ?> offset) {
+        committed(offset);
+        keptRows.ifPresent(KeptRowWriter::kafkaCommitted);
     }
 
     public void stop() {
@@ -146,33 +149,15 @@ public final class OutboxTaskLink implements TaskLink, RejectionHistory {
 
     @Override
     @SuppressWarnings("unchecked") // a source task has only SourceRecords
-    public <R extends ConnectRecord<R>> @Nullable R publish(R event, Verdict.Publish verdict, boolean expanded)
-            throws RejectedException {
-        // This comes first, because it may commit the open transaction, which lacks this event.
-        R sent = guard.isPresent() ? (R) guard.get().finishEvent((SourceRecord) event, expanded) : event;
-        // Release a kept row only with transactions, because only a commit proves that Kafka has the event.
-        if (sent != null && deferred && keptRows.isPresent()) {
-            keptRows.get().published(verdict.event());
-        }
-        return sent;
+    public <R extends ConnectRecord<R>> @Nullable R publish(R event, boolean expanded) throws RejectedException {
+        return guard.isPresent() ? (R) guard.get().finishEvent((SourceRecord) event, expanded) : event;
     }
 
     @Override
-    public RowProtection keepOnlyCopy(ConnectRecord<?> record, Verdict.DeadLetter letter) {
-        return keptRows.map(rows -> rows.keepOnlyCopy(letter)).orElse(RowProtection.UNSUPPORTED);
-    }
-
-    @Override
-    public boolean admitDeadLetter(ConnectRecord<?> record, Verdict.DeadLetter letter) {
-        if (!holds.admit(record, letter)) {
-            return false;
-        }
-        if (deferred) {
-            keptRows.ifPresent(rows -> rows.keepAtKafkaCommit(letter));
-        } else {
-            keptRows.ifPresent(rows -> rows.keep(letter));
-        }
-        return true;
+    public Routed route(ConnectRecord<?> change, Function<ConnectRecord<?>, Routed> router) {
+        return routing.isPresent()
+                ? routing.get().route((SourceRecord) change, router)
+                : TaskLink.super.route(change, router);
     }
 
     @Override

@@ -18,12 +18,13 @@ import io.outboxcdc.router.internal.connector.hold.DatabaseRetry;
 import io.outboxcdc.router.internal.connector.hold.KeptRowWriter;
 import io.outboxcdc.router.internal.connector.routers.HoldOptions;
 import io.outboxcdc.router.internal.link.LaterTransforms;
+import io.outboxcdc.router.internal.link.Routed;
 import io.outboxcdc.router.internal.link.TaskLink;
 import io.outboxcdc.router.internal.smt.decode.CurrentColumns;
 import io.outboxcdc.router.internal.smt.decode.TableName;
 import io.outboxcdc.router.internal.smt.model.Masking;
 import io.outboxcdc.router.internal.smt.route.RowProtection;
-import io.outboxcdc.router.internal.smt.route.Verdict;
+import io.outboxcdc.router.internal.smt.route.WholeCopyRule;
 import io.outboxcdc.router.internal.smt.topic.TopicCatalog;
 import io.outboxcdc.router.internal.upstream.DebeziumField;
 import org.apache.kafka.connect.connector.ConnectRecord;
@@ -35,6 +36,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.concurrent.ConcurrentHashMap;
+import java.util.function.Function;
 
 /**
  * Gives the router the connector's settings, and so access to the database, under Debezium's own task or engine. Debezium passes its
@@ -101,30 +103,35 @@ public final class StockTaskLink implements SignalActionProvider, TaskLink {
         return Map.of();
     }
 
-    /** Each call opens a connection. Debezium passes its configuration only after a snapshot, whose rows thus cannot be kept. */
     @Override
-    public RowProtection keepOnlyCopy(ConnectRecord<?> record, Verdict.DeadLetter letter) {
-        Optional<CommonConnectorConfig> config = task(record);
-        if (config.isEmpty()) {
-            return RowProtection.UNSUPPORTED;
-        }
-        try (KeptRowWriter rows = Postgres.open(config.get())) {
-            return rows.keepOnlyCopy(letter);
-        }
+    public Routed route(ConnectRecord<?> change, Function<ConnectRecord<?>, Routed> router) {
+        Routed routed = router.apply(change);
+        routed.letter().ifPresent(letter -> keepRow(change, letter));
+        return routed;
     }
 
-    @Override
-    public boolean admitDeadLetter(ConnectRecord<?> record, Verdict.DeadLetter letter) {
+    /** Debezium passes its configuration only after a snapshot, whose rows thus cannot be kept. */
+    private static void keepRow(ConnectRecord<?> change, WholeCopyRule letter) {
         // The map's lock serializes the engine's threads.
-        WITHOUT_KAFKA.computeIfPresent(new Source(source(record, "name"), source(record, "db")), (same, rows) -> {
-            rows.keepAndWait(letter);
+        KeptRowWriter shared = WITHOUT_KAFKA.computeIfPresent(sourceOf(change), (same, rows) -> {
+            rows.keep(List.of(letter));
             return rows;
         });
-        return true;
+        if (shared != null) {
+            return;
+        }
+        Optional<CommonConnectorConfig> config = task(change);
+        if (config.isEmpty() || !letter.needsRow()) {
+            letter.enforce(RowProtection.UNSUPPORTED);
+            return;
+        }
+        try (KeptRowWriter rows = Postgres.open(config.get())) {
+            rows.keep(List.of(letter));
+        }
     }
 
     @Override
-    public <R extends ConnectRecord<R>> R publish(R event, Verdict.Publish verdict, boolean expanded) {
+    public <R extends ConnectRecord<R>> R publish(R event, boolean expanded) {
         StockTopics opened = openTopics();
         if (opened != null && namesAreFinal) {
             opened.beforeEvent(event.topic());
@@ -182,8 +189,11 @@ public final class StockTaskLink implements SignalActionProvider, TaskLink {
     }
 
     private static Optional<CommonConnectorConfig> task(ConnectRecord<?> record) {
-        return Optional.ofNullable(TASKS.get(new Source(source(record, "name"), source(record, "db"))))
-                .map(WeakReference::get);
+        return Optional.ofNullable(TASKS.get(sourceOf(record))).map(WeakReference::get);
+    }
+
+    private static Source sourceOf(ConnectRecord<?> record) {
+        return new Source(source(record, "name"), source(record, "db"));
     }
 
     private static String source(ConnectRecord<?> record, String field) {

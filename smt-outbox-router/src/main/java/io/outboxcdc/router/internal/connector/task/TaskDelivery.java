@@ -85,9 +85,6 @@ public final class TaskDelivery {
         acksPartition = AcksEntry.partition(config.getOrDefault("topic.prefix", ""));
         acksEntry = guard.flatMap(installed -> WorkerAcksEntry.open(task, context, acksPartition));
         guard.ifPresent(link::deliverThrough);
-        if (exactlyOnce) {
-            guard.orElseThrow().beforeCommit(link.deferUntilCommit());
-        }
     }
 
     public Optional<DeliveryGuard> guard() {
@@ -148,7 +145,7 @@ public final class TaskDelivery {
     public void commit() {
         guard.ifPresent(DeliveryGuard::offsetsCommitted);
         if (exactlyOnce) {
-            committed.transactionCommitted().ifPresent(link::committed);
+            committed.transactionCommitted().ifPresent(link::transactionCommitted);
         }
         engine.ifPresent(offsets -> offsets.flushed(partition));
     }
