@@ -26,7 +26,7 @@ class DeadLetterTest {
     private final RouterUnderTest router = RouterUnderTest.asShipped();
 
     @Test
-    void theRowIsOneJsonTextAndTheHeadersSayWhyAndWhereFrom() {
+    void theColumnsThatTheRouterReadsAreOneJsonTextAndTheHeadersSayWhyAndWhereFrom() {
         OutboxRow row = aRow().with("aggregate_type", "a/b")
                 .with("headers", "{\"tenant\": 0.10}")
                 .with("flag", Schema.BOOLEAN_SCHEMA, true)
@@ -38,7 +38,7 @@ class DeadLetterTest {
         assertThat(letter.value())
                 .isEqualTo("{\"id\":\"" + OutboxRow.ID + "\",\"aggregate_type\":\"a/b\",\"aggregate_id\":\"42\","
                         + "\"event_type\":\"OrderPlaced\",\"payload\":\"{\\\"a\\\": 1}\","
-                        + "\"headers\":\"{\\\"tenant\\\": 0.10}\",\"created_at\":null,\"flag\":true,\"shard\":7}");
+                        + "\"headers\":\"{\\\"tenant\\\": 0.10}\"}");
         assertThat(letter.valueSchema()).isEqualTo(Schema.STRING_SCHEMA);
         assertThat(letter.key()).isEqualTo("42");
         assertThat(letter.keySchema()).isEqualTo(Schema.STRING_SCHEMA);

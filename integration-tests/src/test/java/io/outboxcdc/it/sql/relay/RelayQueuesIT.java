@@ -74,7 +74,8 @@ class RelayQueuesIT extends EachPostgresVersion {
     @Test
     void aRedriveKeepsItsPlaceWhenItIsRejectedAgainAndAcrossCrashes() throws SQLException {
         for (String check : operator.run(
-                "SELECT quote_ident(conname) FROM pg_constraint WHERE conrelid = ?::regclass AND contype = 'c'", TABLE.sql())) {
+                "SELECT quote_ident(conname) FROM pg_constraint WHERE conrelid = ?::regclass AND contype = 'c'",
+                TABLE.sql())) {
             operator.run("ALTER TABLE {outbox} DROP CONSTRAINT " + check);
         }
         write("", 1);

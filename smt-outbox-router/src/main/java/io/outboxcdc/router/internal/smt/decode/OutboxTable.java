@@ -8,7 +8,7 @@ import java.util.Optional;
 /**
  * Maps the parts of an event to the columns of the outbox table. {@link OutboxTableReader} creates one per row schema.
  *
- * @param all every column, in the table's order
+ * @param used the columns that the router reads, in the table's order
  * @param timestamp the column for the record timestamp, and its format
  * @param spanContext the stock router's tracing column
  * @param placedHeaders the columns that are copied to headers unchanged
@@ -17,7 +17,7 @@ import java.util.Optional;
  * @param untyped the columns in use whose PostgreSQL type was dropped, or that an older row lacks
  */
 public record OutboxTable(
-        List<Column> all,
+        List<Column> used,
         Column id,
         Column key,
         Column aggregateType,

@@ -12,6 +12,7 @@ import org.slf4j.LoggerFactory;
 import java.util.ArrayList;
 import java.util.Collections;
 import java.util.EnumSet;
+import java.util.HashSet;
 import java.util.List;
 import java.util.Optional;
 import java.util.Set;
@@ -38,6 +39,12 @@ final class OutboxTableReader {
 
     /** The table had these columns, so rows lack one only if the publication omitted it. */
     private Set<String> unpublished = Set.of();
+
+    /** The columns that the router reads. Others may be private, and stay out of dead letters. */
+    private final Set<String> used = new HashSet<>();
+
+    /** The rows' columns that the table may no longer have. */
+    private List<String> formerNames = List.of();
 
     private boolean maybeRenamed;
     private boolean maybeDropped;
@@ -86,8 +93,11 @@ final class OutboxTableReader {
         OutboxTableReader reader = new OutboxTableReader(rows);
         reader.unpublished = now.flatMap(columns -> position.transaction().map(columns::olderThan))
                 .orElse(Set.of());
-        reader.maybeRenamed = now.isPresent()
-                && !rows.fields().stream().map(Field::name).allMatch(now.get().all()::containsKey);
+        reader.formerNames = rows.fields().stream()
+                .map(Field::name)
+                .filter(name -> now.isEmpty() || !now.get().all().containsKey(name))
+                .toList();
+        reader.maybeRenamed = now.isPresent() && !reader.formerNames.isEmpty();
         reader.maybeDropped = now.filter(CurrentColumns::droppedTypesOmitted).isPresent();
         OutboxTable table = reader.table(names);
         LOG.warn(
@@ -119,9 +129,11 @@ final class OutboxTableReader {
         Optional<PayloadEnvelope> envelope = envelope(names);
         Optional<Column> partition = partition(names);
 
-        List<Column> all = rows.fields().stream().map(Column::new).toList();
         return new OutboxTable(
-                all,
+                rows.fields().stream()
+                        .filter(field -> used.contains(field.name()))
+                        .map(Column::new)
+                        .toList(),
                 id,
                 key,
                 type,
@@ -195,6 +207,7 @@ final class OutboxTableReader {
         if (column.isEmpty()) {
             problems.add("there is no column " + String.join(" or ", names) + " (" + option.key + ")");
             missing.add(names);
+            used.addAll(formerNames); // one of them may have the value, of which a dead letter can be the last copy
             if (maybeRenamed || !Collections.disjoint(names, unpublished)) {
                 unusable(names.get(0));
             }
@@ -203,6 +216,7 @@ final class OutboxTableReader {
     }
 
     private Optional<Column> find(String name) {
+        used.add(name);
         Optional<Column> column = Optional.ofNullable(rows.field(name)).map(Column::new);
         column.filter(Column::hasDroppedType).ifPresent(untyped::add);
         return column;

@@ -37,7 +37,7 @@ import java.util.stream.Collectors;
  *
  * @param keySchema the key column's, null without a key
  * @param key       the event's key; null when it has none, may be masked, or is so large that it would not leave room for the rest
- * @param value     the row as one JSON text
+ * @param value     the columns that the router reads, as one JSON text
  * @param headers   all headers of the record
  * @param complete  whether the value holds the whole event
  * @param masked    whether it omits what a later transform might have masked
@@ -155,13 +155,13 @@ public record DeadLetterRecord(
     private static Set<Column> omittedColumns(OutboxEvent event, Set<Column> masked, long maxBytes) {
         ToLongFunction<Column> size = column -> RecordSize.of(column.of(event.row()));
         // A value that exceeds the limit by itself may be huge, so it is never serialized.
-        Set<Column> omitted = event.table().all().stream()
+        Set<Column> omitted = event.table().used().stream()
                 .filter(column -> size.applyAsLong(column) > Math.max(maxBytes, ALWAYS_KEPT_BYTES))
                 .collect(Collectors.toCollection(HashSet::new));
         omitted.addAll(masked);
         Comparator<Column> payloadFirst = Comparator.comparing(
                 column -> !column.name().equals(event.table().payload().name()));
-        List<Column> candidates = event.table().all().stream()
+        List<Column> candidates = event.table().used().stream()
                 .filter(column -> !omitted.contains(column) && size.applyAsLong(column) > ALWAYS_KEPT_BYTES)
                 .sorted(payloadFirst.thenComparing(
                         Comparator.comparingLong(size).reversed()))
@@ -177,7 +177,7 @@ public record DeadLetterRecord(
 
     private static String render(OutboxEvent event, Set<Column> omitted) {
         Map<String, @Nullable Object> members = new LinkedHashMap<>();
-        for (Column column : event.table().all()) {
+        for (Column column : event.table().used()) {
             Object value = column.of(event.row());
             if (omitted.contains(column)) {
                 members.put(column.name(), null);

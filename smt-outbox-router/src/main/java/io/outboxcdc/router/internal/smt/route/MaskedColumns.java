@@ -19,7 +19,7 @@ final class MaskedColumns {
         OutboxTable table = event.table();
         Set<String> names = new HashSet<>();
         if (masking.value()) {
-            table.all().forEach(column -> names.add(column.name()));
+            table.used().forEach(column -> names.add(column.name()));
             names.remove(table.key().name());
         }
         if (masking.key()) {
@@ -35,7 +35,7 @@ final class MaskedColumns {
 
         List.of(table.id(), table.aggregateType(), table.eventType().orElse(table.id()))
                 .forEach(identifying -> names.remove(identifying.name()));
-        return Set.copyOf(table.all().stream()
+        return Set.copyOf(table.used().stream()
                 .filter(column -> names.contains(column.name()) && column.of(event.row()) != null)
                 .toList());
     }
