@@ -52,6 +52,7 @@ final class InstallHoldsCommand extends DatabaseCommand {
         String role = Optional.ofNullable(login)
                 .or(connector::role)
                 .orElseThrow(() -> new UsageError("The connector does not spell out database.user. Pass --login."));
+        HoldInstallation.requireHolding(connector);
         OutboxTables outbox = OutboxTables.of(Optional.of(connector));
         try (Connection connection = address.connect()) {
             SchemaUpgrade upgrade = new SchemaUpgrade(connection, WAIT, output::say);
@@ -73,6 +74,8 @@ final class InstallHoldsCommand extends DatabaseCommand {
                     restarted.isEmpty()
                             ? "If the connector is running, restart its task."
                             : "Restarted " + String.join(", ", restarted) + ".");
+        } else {
+            output.say("Nothing is held until you set connector.class=io.outboxcdc.router.OutboxConnector.");
         }
         return output.finish("installed", 0);
     }

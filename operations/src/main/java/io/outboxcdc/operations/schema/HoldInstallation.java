@@ -1,9 +1,11 @@
 package io.outboxcdc.operations.schema;
 
+import io.outboxcdc.pipeline.model.Pipeline;
 import io.outboxcdc.pipeline.model.Shard;
 import io.outboxcdc.pipeline.operation.OperationException;
 import io.outboxcdc.pipeline.postgres.Sql;
 import io.outboxcdc.pipeline.postgres.table.HoldTables;
+import io.outboxcdc.router.internal.connector.routers.HoldOptions;
 import io.outboxcdc.sql.PipelineNames;
 import io.outboxcdc.sql.TableName;
 
@@ -43,6 +45,14 @@ public record HoldInstallation(SchemaPlan plan, String login) {
                 (format('GRANT SELECT ON %I.%I TO pg_monitor', nspname, waiting), relowner <> owner::text::regrole))
                 AS wanted (statement, needed)
             WHERE needed""";
+
+    /** Fails if a setting keeps the task from holding. Under another class, the switch may yet change the settings. */
+    public static void requireHolding(Pipeline connector) {
+        List<String> problems = new HoldOptions(connector.settings().raw()).problemsIfChosen();
+        if (connector.usesOutboxConnector() && !problems.isEmpty()) {
+            throw new OperationException(String.join(" ", problems) + " Nothing was changed.");
+        }
+    }
 
     /** One set of tables serves all outboxes of a connector, so an outbox that has them is preferred. */
     public static TableName choose(Connection connection, List<TableName> outboxes) throws SQLException {

@@ -24,7 +24,7 @@ import java.util.Objects;
 import java.util.Optional;
 import java.util.Set;
 import java.util.function.BiFunction;
-import java.util.function.Consumer;
+import java.util.function.Predicate;
 import java.util.stream.Stream;
 
 /** Puts a {@link GuardedChain} in the place of a task's transforms and converters. From 4.1, Connect wraps each in a {@code Plugin}. */
@@ -119,19 +119,16 @@ final class ChainInstaller {
         return Optional.of(chain);
     }
 
-    /** Shows each record's topic after the last transform, and so before Connect would create it. Needs one transform. */
-    static void observeTopics(WorkerTaskAccess worker, Consumer<String> observer) throws ReflectiveOperationException {
+    /** Tests each record after the last transform, and so before Connect would create its topic. Needs one transform. */
+    static void addFilter(WorkerTaskAccess worker, Predicate<SourceRecord> filter) throws ReflectiveOperationException {
         Object connectChain = ConnectField.TRANSFORMATION_CHAIN.of(worker.workerTask());
         List<Object> stages = new ArrayList<>((List<?>) ConnectField.TRANSFORMATION_STAGES.of(connectChain));
         if (stages.isEmpty()) {
             return;
         }
-        Call observe = record -> {
-            observer.accept(((SourceRecord) record).topic());
-            return record;
-        };
+        Call test = record -> filter.test((SourceRecord) record) ? record : null;
         stages.add(PrivateMethods.newStage(
-                stages.get(0).getClass(), delegate(Transformation.class, observer, "apply", observe), worker.worker()));
+                stages.get(0).getClass(), delegate(Transformation.class, filter, "apply", test), worker.worker()));
         ConnectField.TRANSFORMATION_STAGES.set(connectChain, stages);
     }
 

@@ -19,6 +19,7 @@ import java.lang.reflect.InaccessibleObjectException;
 import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
+import java.util.function.Predicate;
 
 /**
  * Guards the Kafka side of one task. {@link #install} uses reflection to wrap Connect's producer and transform chain, and the other
@@ -34,6 +35,8 @@ public final class DeliveryGuard {
     private final Set<String> letterTopics;
     private final Optional<OutageWait> outageWait; // suspends the task during an outage, if the runtime allows it
     private final Optional<GuardedChain> chain; // checks each record before it is sent, if needed and possible
+    private boolean filters;
+    private Predicate<SourceRecord> dropped = record -> false;
 
     /**
      * Installs the wrappers. If this runtime prevents one and {@link GuardOption} requires the guard, it throws. Otherwise it
@@ -90,7 +93,8 @@ public final class DeliveryGuard {
         watch.repeat(() -> topics.protectLetters(letterTopics));
         chain = installChain(worker, outageWait.orElse(NEVER_RETRY), history);
         try {
-            ChainInstaller.observeTopics(worker, topics::beforeRecord);
+            ChainInstaller.addFilter(worker, this::passes);
+            filters = true;
         } catch (ReflectiveOperationException | RuntimeException e) {
             failOrDisable(Safeguard.OUTPUT_GUARD, e);
         }
@@ -132,6 +136,17 @@ public final class DeliveryGuard {
                             .formatted(safeguard, cause, safeguard.fix(), GuardOption.NAME, safeguard.consequence()));
         }
         disabled.add(safeguard, cause.toString());
+    }
+
+    /** Drops these records after the last transform, and returns whether it can. */
+    public boolean dropIf(Predicate<SourceRecord> condition) {
+        dropped = condition;
+        return filters;
+    }
+
+    private boolean passes(SourceRecord record) {
+        topics.beforeRecord(record.topic());
+        return !dropped.test(record);
     }
 
     /** Throws if a write has failed, stalled or was lost, or a conversion has failed. */

@@ -25,6 +25,7 @@ import java.util.Optional;
 import java.util.OptionalLong;
 import java.util.UUID;
 import java.util.function.LongSupplier;
+import java.util.function.Predicate;
 
 /**
  * Diverts the later events (<i>followers</i>) of an aggregate that has a dead letter from one replication stream to the
@@ -48,6 +49,7 @@ final class HoldingStream {
     private static final int KEYS_PER_PAGE = 200;
 
     private final ChangeReader reader;
+    private final Predicate<SourceRecord> routerInput;
     private final int maxHeld;
     private final HoldSession session;
     private final HoldLedger ledger;
@@ -62,8 +64,14 @@ final class HoldingStream {
     private @Nullable SQLException failureForNextPoll;
     private long checkedNanos = System.nanoTime();
 
-    HoldingStream(Settings router, SourceCatalog catalog, HoldSession session, HoldStartup.Result start) {
+    HoldingStream(
+            Settings router,
+            Predicate<SourceRecord> routerInput,
+            SourceCatalog catalog,
+            HoldSession session,
+            HoldStartup.Result start) {
         this.session = session;
+        this.routerInput = routerInput;
         reader = new ChangeReader(router, catalog);
         maxHeld = router.maxHeldAggregates();
         ledger = new HoldLedger(session, new StoredSchemas(session, router.columns()));
@@ -162,6 +170,10 @@ final class HoldingStream {
         Map<Long, Arrival> released = new HashMap<>();
         for (int i = 0; i < records.size(); i++) {
             HeldPages.Follower follower = page.followers().get(i);
+            if (!routerInput.test(follower.record())) {
+                throw new ConnectException(TaskCode.HOLD_UNSUPPORTED.message("Held events need a router whose predicate"
+                        + " accepts the topic " + follower.record().topic() + ". Nothing is lost."));
+            }
             Arrival arrival = new Arrival(
                     records.get(i), reader.readHeld(records.get(i), follower.columns()), follower.aggregate());
             released.put(arrival.step(), arrival);
@@ -233,7 +245,7 @@ final class HoldingStream {
     }
 
     private Optional<Arrival> arrival(SourceRecord record) {
-        return Arrival.of(record, reader);
+        return routerInput.test(record) ? Arrival.of(record, reader) : Optional.empty();
     }
 
     /** The position up to which every record was sent or is in the ledger. The task's thread asks when it reconnects. */

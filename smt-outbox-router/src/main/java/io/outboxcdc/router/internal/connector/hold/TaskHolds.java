@@ -88,7 +88,8 @@ public final class TaskHolds {
                                 "Slot " + settings.slot() + " holds the events of " + held
                                         + " aggregates. Set the router's on.invalid.event to hold until their dead letters are resolved."));
             }
-            stream = router.map(holding -> new HoldingStream(holding, catalog, session, aligned.get()));
+            stream = router.map(holding ->
+                    new HoldingStream(holding, options.routerInput().orElseThrow(), catalog, session, aligned.get()));
             return true;
         }
     }

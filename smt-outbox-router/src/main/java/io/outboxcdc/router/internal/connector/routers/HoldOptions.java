@@ -12,6 +12,7 @@ import org.apache.kafka.connect.source.SourceRecord;
 
 import java.util.ArrayList;
 import java.util.Arrays;
+import java.util.HashMap;
 import java.util.List;
 import java.util.Locale;
 import java.util.Map;
@@ -21,10 +22,18 @@ import java.util.Set;
 import java.util.function.Predicate;
 import java.util.stream.Collectors;
 
-/** Finds the router that holds in a connector's configuration, and the settings under which holding would be unsafe. */
-public record HoldOptions(Map<String, String> config) {
+/**
+ * Finds the router that holds in a connector's configuration, and the settings under which holding would be unsafe.
+ *
+ * @param canDropAny whether the task can drop a postponed record that bypasses the router
+ */
+public record HoldOptions(Map<String, String> config, boolean canDropAny) {
 
     private static final String HOLD = Choice.OnInvalidEvent.HOLD.text();
+
+    public HoldOptions(Map<String, String> config) {
+        this(config, true);
+    }
 
     /** The option that asks for holding, with its transform's prefix; empty if at most the default does. */
     public Optional<String> option() {
@@ -38,7 +47,13 @@ public record HoldOptions(Map<String, String> config) {
 
     /** Why the configuration is refused. The default refuses none. */
     public List<String> problems() {
-        return routerWith(HOLD).stream()
+        return option().isPresent() ? problemsIfChosen() : List.of();
+    }
+
+    /** The {@link #problems} that {@code on.invalid.event=hold} would have. */
+    public List<String> problemsIfChosen() {
+        return routers().stream()
+                .limit(1)
                 .flatMap(prefix -> needs(prefix).stream())
                 .map(need -> TaskCode.HOLD_UNSUPPORTED.message("on.invalid.event=hold needs " + need + "."))
                 .toList();
@@ -56,8 +71,9 @@ public record HoldOptions(Map<String, String> config) {
         if (!startsWithOnlyRouter()) {
             needs.add("one router, as the first of transforms");
         }
-        if (!value(prefix + "predicate").isEmpty()) {
-            needs.add("a router without a predicate; select tables with " + prefix + RouterOption.TABLES.key);
+        if (predicate(prefix).isEmpty()) {
+            needs.add("no predicate but TopicNameMatches, with the delivery guard; remove " + prefix
+                    + "predicate, and select tables with " + prefix + RouterOption.TABLES.key);
         }
         if (!value(prefix + RouterOption.MESSAGE_PREFIX.key).isEmpty()) {
             needs.add("events in a table, which can be redriven and recovered; remove " + prefix
@@ -80,9 +96,22 @@ public record HoldOptions(Map<String, String> config) {
 
     /** Which of a poll's records reach the only router, unchanged. Empty if the task cannot tell. */
     public Optional<Predicate<SourceRecord>> routerInput() {
-        return startsWithOnlyRouter() && value(routers().get(0) + "predicate").isEmpty()
-                ? Optional.of(record -> true)
-                : Optional.empty();
+        return startsWithOnlyRouter() ? predicate(routers().get(0)) : Optional.empty();
+    }
+
+    /** Evaluates a transform's predicate as Connect does, if that is possible. */
+    private Optional<Predicate<SourceRecord>> predicate(String prefix) {
+        if (text(prefix + "predicate").isEmpty()) {
+            return Optional.of(record -> true);
+        }
+        String own = "predicates." + text(prefix + "predicate") + ".";
+        if (!canDropAny || !text(own + "type").matches("(org\\.apache\\.kafka\\..*)?TopicNameMatches")) {
+            return Optional.empty();
+        }
+        boolean negated = value(prefix + "negate").equals("true");
+        Map<String, Boolean> byTopic = new HashMap<>();
+        return Optional.of(record -> byTopic.computeIfAbsent(
+                record.topic(), topic -> negated != (topic != null && topic.matches(text(own + "pattern")))));
     }
 
     private boolean startsWithOnlyRouter() {
@@ -174,6 +203,10 @@ public record HoldOptions(Map<String, String> config) {
     }
 
     private String value(String key) {
-        return Objects.toString(config.get(key), "").strip().toLowerCase(Locale.ROOT);
+        return text(key).toLowerCase(Locale.ROOT);
+    }
+
+    private String text(String key) {
+        return Objects.toString(config.get(key), "").strip();
     }
 }

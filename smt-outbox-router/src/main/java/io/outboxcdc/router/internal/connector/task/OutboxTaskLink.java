@@ -77,20 +77,20 @@ public final class OutboxTaskLink implements TaskLink, RejectionHistory {
      */
     public Optional<Map<String, ?>> start(
             StreamSettings stream, Map<String, String> config, ContinuityGuard.Start start, boolean exactlyOnce) {
+        HoldOptions options =
+                new HoldOptions(config, guard.isPresent() && guard.get().dropIf(holds::withholds));
         if (keptRows.isEmpty()) {
             DatabaseRetry retry = new DatabaseRetry(guard.flatMap(DeliveryGuard::outageWait));
-            keptRows = Optional.of(
-                    new KeptRowWriter(stream, () -> new HoldOptions(config).letterLimit(topics()), retry, disabled));
-            routing = Optional.of(
-                    new BatchRouting(holds, keptRows.get(), new HoldOptions(config).routerInput(), exactlyOnce));
+            keptRows = Optional.of(new KeptRowWriter(stream, () -> options.letterLimit(topics()), retry, disabled));
+            routing = Optional.of(new BatchRouting(holds, keptRows.get(), options.routerInput(), exactlyOnce));
             journal = Optional.of(new RedriveJournal(stream, retry));
             catalog = Optional.of(new ColumnCatalog(stream, config, retry));
-            maySkip = new HoldOptions(config).toleratesErrors();
+            maySkip = options.toleratesErrors();
         }
         try {
             keptRows.get().start();
             RoutingReport.send(stream, config);
-            return holds.start(stream, new HoldOptions(config), this, start, exactlyOnce)
+            return holds.start(stream, options, this, start, exactlyOnce)
                     ? Optional.empty()
                     : Optional.of(RewoundOffset.of(stream, start.stored()));
         } catch (SQLException e) {

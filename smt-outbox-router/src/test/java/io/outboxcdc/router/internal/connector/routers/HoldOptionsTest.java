@@ -8,6 +8,7 @@ import org.junit.jupiter.params.provider.CsvSource;
 
 import java.util.HashMap;
 import java.util.Map;
+import java.util.stream.Stream;
 
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
@@ -24,6 +25,22 @@ class HoldOptionsTest {
     void laterTransformsAreAccepted() {
         assertThat(new HoldOptions(config).router().orElseThrow().maxHeldAggregates())
                 .isEqualTo(100_000);
+    }
+
+    @ParameterizedTest
+    @CsvSource({"false, true, false", "true, false, true"})
+    void aTopicPredicateSelectsTheRoutersInput(String negate, boolean outbox, boolean other) {
+        config.put("transforms.r.predicate", "isOutbox");
+        config.put("transforms.r.negate", negate);
+        config.put("predicates.isOutbox.type", "org.apache.kafka.connect.transforms.predicates.TopicNameMatches");
+        config.put("predicates.isOutbox.pattern", "shop.*Outbox");
+
+        assertThat(new HoldOptions(config).router()).isPresent();
+        assertThat(Stream.of("shop.public.Outbox", "shop.public.Outbox2")
+                        .map(topic -> new SourceRecord(Map.of(), Map.of(), topic, null, ""))
+                        .map(new HoldOptions(config).routerInput().orElseThrow()::test))
+                .containsExactly(outbox, other);
+        assertThat(new HoldOptions(config, false).problems()).hasSize(1);
     }
 
     @ParameterizedTest
