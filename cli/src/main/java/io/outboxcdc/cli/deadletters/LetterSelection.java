@@ -45,6 +45,11 @@ final class LetterSelection {
         reasons.replaceAll(reason -> reason.strip().toUpperCase(Locale.ROOT).replace('-', '_'));
     }
 
+    /** Whether it can also match letters that held events have yet to become. */
+    boolean isOpenEnded() {
+        return ids.isEmpty();
+    }
+
     boolean matches(DeadLetter letter) {
         return (reasons.isEmpty() || reasons.contains(letter.reason()))
                 && (ids.isEmpty() || ids.contains(normalized(letter.id())) || ids.contains(letter.position()));

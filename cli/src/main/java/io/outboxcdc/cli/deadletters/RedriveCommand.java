@@ -4,6 +4,7 @@ import io.outboxcdc.cli.arguments.FullOption;
 import io.outboxcdc.cli.console.Confirmation;
 import io.outboxcdc.cli.report.DeliveryReport;
 import io.outboxcdc.operations.redrive.Corrections;
+import io.outboxcdc.operations.redrive.Followers;
 import io.outboxcdc.operations.redrive.LetterSource;
 import io.outboxcdc.operations.redrive.Redrive;
 import io.outboxcdc.operations.redrive.RedriveOptions;
@@ -43,7 +44,7 @@ import java.util.TreeMap;
             "0:redriven, or nothing to do",
             "1:failed",
             "2:invalid arguments",
-            "3:some selected letters cannot be redriven, or were rejected again"
+            "3:some selected letters cannot be redriven, or were rejected again; with --all or --reason, also if an event after them was rejected"
         })
 final class RedriveCommand extends LetterCommand {
 
@@ -140,6 +141,7 @@ final class RedriveCommand extends LetterCommand {
         if (planned + delivered > 0) {
             confirmation.require();
             arrivals.start();
+            Followers followers = Followers.of(source);
             long redriven = redrive.apply(plan, output::say);
             output.put("redriven", redriven);
             if (redriven > 0) {
@@ -147,6 +149,11 @@ final class RedriveCommand extends LetterCommand {
             }
             if (redriven < planned) {
                 blocked = reportBlocked(redrive.outcomes());
+            }
+            if (selection.isOpenEnded() && !blocked && !rejected) {
+                Followers.Remaining remaining = followers.await(wait);
+                new StillHeld(remaining).print(output);
+                rejected = remaining.letters() > 0;
             }
         }
         return blocked || rejected ? output.finish("incomplete", 3) : output.finish("redriven", 0);

@@ -1,5 +1,6 @@
 package io.outboxcdc.it.delivery;
 
+import com.fasterxml.jackson.databind.JsonNode;
 import io.outboxcdc.it.fixture.ConnectorVariant;
 import io.outboxcdc.it.fixture.ConvertedOutbox;
 import io.outboxcdc.it.fixture.FailedTask;
@@ -168,6 +169,116 @@ class HoldChoicesIT extends OperatedPipeline {
         assertThat(topics.idsOf(own.events()))
                 .containsSubsequence(events.get(0), events.get(1), events.get(2), streamed)
                 .hasSize(5);
+    }
+
+    /** The limit postpones the rest of the batch, which must include the changes that bypass the router. */
+    @Test
+    void aRouterWithAPredicateHolds() throws Exception {
+        ConvertedOutbox own = new ConvertedOutbox(pipeline.stack(), topics, "chosen");
+        ConnectorVariant connector = withPredicate(withOwnRoles(own), "TopicNameMatches")
+                .with("predicates.outbox.pattern", ".*\\.chosen")
+                .without(ROUTER + "table.include.list")
+                .with("table.include.list", "public.chosen,public.customer");
+        outbox.execute("CREATE TABLE customer (id int PRIMARY KEY); ALTER PUBLICATION chosen ADD TABLE customer");
+        run(0, "holds install --connector-config " + file(connector));
+        List<UUID> events = writeValidInvalidValid(own);
+        outbox.execute("""
+                INSERT INTO customer VALUES (1);
+                INSERT INTO chosen (id, aggregate_type, aggregate_id, payload, headers) VALUES (gen_random_uuid(), 'chosen', 'b', '1', '[]');
+                INSERT INTO customer VALUES (2)""");
+
+        connect()
+                .put(
+                        "chosen",
+                        connector.with(ROUTER + "hold.max.aggregates", "1").json());
+        assertThat(FailedTask.awaitCause(connect(), "chosen")).startsWith("HOLD_LIMIT:");
+        connect()
+                .put("chosen", connector.without(ROUTER + "hold.max.aggregates").json());
+        UUID healthy = own.insert("c", "{}");
+        topics.await(own.events(), healthy, SOON);
+        assertThat(topics.idsOf(own.events())).containsExactly(events.get(0), healthy);
+        assertThat(topics.idsOf(own.letters())).hasSize(2);
+        assertThat(topics.records("chosen.public.customer")).hasSize(2);
+
+        run(0, "deadletters redrive --yes --connector=chosen --set-null headers " + events.get(1));
+        topics.await(own.events(), events.get(2), SOON);
+        assertThat(topics.idsOf(own.events())).containsSubsequence(events).hasSize(4);
+    }
+
+    @Test
+    void theInstallationIsRefusedUntilTheNamedSettingIsGone() throws Exception {
+        ConnectorVariant connector = withPredicate(
+                        withOwnRoles(new ConvertedOutbox(pipeline.stack(), topics, "refused")), "RecordIsTombstone")
+                .with(ROUTER + "negate", "true");
+
+        assertThat(run(1, "holds install --connector-config " + file(connector)).everything())
+                .contains("HOLD_UNSUPPORTED", ROUTER + "predicate");
+        assertThat(outbox.text("SELECT to_regclass('refused_held') IS NULL")).isEqualTo("t");
+
+        run(
+                0,
+                "holds install --connector-config "
+                        + file(connector.without(ROUTER + "predicate").without(ROUTER + "negate")));
+    }
+
+    @Test
+    void oneDiscardEndsAQueueOfOversizedEvents() throws Exception {
+        ConvertedOutbox own = new ConvertedOutbox(pipeline.stack(), topics, "queue");
+        ConnectorVariant connector = withOwnRoles(own);
+        run(0, "holds install --connector-config " + file(connector));
+        kafka().createTopic(own.events(), Map.of("max.message.bytes", "2000"));
+        connector.deploy(connect());
+        for (int i = 0; i < 7; i++) {
+            own.insert("a", '"' + "x".repeat(3_000) + '"');
+        }
+        UUID valid = own.insert("a", "{}");
+        await().atMost(SOON).until(() -> outbox.number("SELECT count(*) FROM queue_waiting") == 8);
+        await().atMost(SOON).until(() -> topics.idsOf(own.letters()).size() == 1);
+
+        JsonNode redrive = json(3, "deadletters redrive --all --yes --connector=queue --set payload=1");
+        assertThat(redrive.path("still_held").asInt()).isEqualTo(7);
+        await().atMost(SOON).until(() -> topics.idsOf(own.letters()).size() == 2);
+        stop("queue", "queue");
+        JsonNode stopped = json(3, "deadletters discard --all --yes --connector=queue");
+        assertThat(stopped.path("still_held").asInt()).isEqualTo(6);
+        connect().resume("queue");
+        await().atMost(SOON).until(() -> topics.idsOf(own.letters()).size() == 3);
+
+        JsonNode discard = json(0, "deadletters discard --all --yes --connector=queue");
+
+        assertThat(discard.path("discarded").asInt()).isEqualTo(5);
+        topics.await(own.events(), valid, SOON);
+        assertThat(topics.idsOf(own.events())).hasSize(2);
+        run(0, "deadletters list --connector=queue");
+        kafka().configure(own.events(), "max.message.bytes", "1048588"); // or deploy would refuse other connectors
+    }
+
+    @Test
+    void aDiscardByReasonLeavesAFollowerWithAnotherReason() throws Exception {
+        ConvertedOutbox own = new ConvertedOutbox(pipeline.stack(), topics, "mixed");
+        ConnectorVariant connector = withOwnRoles(own);
+        run(0, "holds install --connector-config " + file(connector));
+        kafka().createTopic(own.events(), Map.of("max.message.bytes", "2000"));
+        UUID oversized = own.insert("a", '"' + "x".repeat(3_000) + '"');
+        List<UUID> events = writeValidInvalidValid(own);
+        connector.deploy(connect());
+        own.await(own.letters(), oversized);
+        await().atMost(SOON).until(() -> outbox.number("SELECT count(*) FROM mixed_waiting") == 4);
+
+        JsonNode discard = json(3, "deadletters discard --reason=RECORD_TOO_LARGE --yes --connector=mixed");
+
+        assertThat(discard.path("discarded").asInt()).isOne();
+        assertThat(discard.path("still_held").asInt()).isEqualTo(2);
+        own.await(own.events(), events.get(0));
+        assertThat(topics.idsOf(own.events())).hasSize(1);
+        kafka().configure(own.events(), "max.message.bytes", "1048588"); // or deploy would refuse other connectors
+    }
+
+    private static ConnectorVariant withPredicate(ConnectorVariant connector, String type) {
+        return connector
+                .with("predicates", "outbox")
+                .with("predicates.outbox.type", "org.apache.kafka.connect.transforms.predicates." + type)
+                .with(ROUTER + "predicate", "outbox");
     }
 
     /** Creates a table whose owner and login have none of the shipped roles. */

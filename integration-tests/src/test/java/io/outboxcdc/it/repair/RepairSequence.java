@@ -136,7 +136,8 @@ final class RepairSequence {
         CommandResult all =
                 pipeline.run("deadletters redrive --all --out-of-order --set=aggregate_type=order --set-null=headers");
         letters.forEach(event -> redriven(event, true));
-        checks.assertReported(all, letters);
+        checks.assertReported(
+                all, letters, !model.where(event -> event.unresolved).isEmpty());
     }
 
     private void write(int count) throws SQLException {
