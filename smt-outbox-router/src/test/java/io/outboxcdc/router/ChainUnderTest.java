@@ -43,7 +43,7 @@ final class ChainUnderTest implements TaskLink {
     Converter key = converter(PLAIN, true);
     Converter value = converter(PLAIN, false);
     HeaderConverter header = new StringConverter();
-    OutputLimits limits = new OutputLimits(1_048_576, MAX_REJECTIONS, TopicCatalog.UNKNOWN);
+    OutputLimits limits = new OutputLimits(1_048_576, MAX_REJECTIONS, false, TopicCatalog.UNKNOWN);
     OutageWait outage = delay -> false;
     RejectionHistory history = new RejectionHistory() {};
     private final List<Stage> stages = new ArrayList<>();

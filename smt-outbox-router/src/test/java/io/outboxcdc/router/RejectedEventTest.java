@@ -230,7 +230,7 @@ class RejectedEventTest {
     @Test
     void theLimitCanBeDisabled() {
         ChainUnderTest chain = new ChainUnderTest().then("Flatten$Value");
-        chain.limits = new OutputLimits(1_048_576, 0, TopicCatalog.UNKNOWN);
+        chain.limits = new OutputLimits(1_048_576, 0, false, TopicCatalog.UNKNOWN);
 
         reject(chain.build(), 2 * MAX_REJECTIONS);
     }

@@ -24,6 +24,7 @@ import java.util.Objects;
 import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.ExecutionException;
+import java.util.function.Supplier;
 
 /**
  * Reads topics and their limits from Kafka. When Kafka is unavailable or denies access, the last known values stay in effect and
@@ -70,6 +71,7 @@ public final class KafkaTopicCatalog implements TopicCatalog {
 
     private final Admin admin;
     private final boolean listsEventTopics;
+    private final Supplier<Set<String>> written;
     private final Map<String, Cached<TopicLimits>> limits = new ConcurrentHashMap<>();
     private Cached<Set<String>> names = new Cached<>(Set.of(), Duration.ZERO);
     private final Map<String, Cached<Request>> prefetched = new HashMap<>();
@@ -79,9 +81,19 @@ public final class KafkaTopicCatalog implements TopicCatalog {
     private volatile boolean denied;
 
     /** The caller closes the client. */
-    public KafkaTopicCatalog(Admin admin, boolean listsEventTopics) {
+    public KafkaTopicCatalog(Admin admin, boolean listsEventTopics, Supplier<Set<String>> written) {
         this.admin = admin;
         this.listsEventTopics = listsEventTopics;
+        this.written = written;
+    }
+
+    public KafkaTopicCatalog(Admin admin, boolean listsEventTopics) {
+        this(admin, listsEventTopics, Set::of);
+    }
+
+    @Override
+    public Set<String> written() {
+        return written.get();
     }
 
     @Override

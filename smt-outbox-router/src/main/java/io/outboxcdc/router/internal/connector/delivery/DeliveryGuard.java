@@ -7,6 +7,7 @@ import io.outboxcdc.router.internal.connector.output.OutputLimits;
 import io.outboxcdc.router.internal.connector.output.RejectionHistory;
 import io.outboxcdc.router.internal.link.RejectedException;
 import io.outboxcdc.router.internal.smt.topic.TopicCatalog;
+import io.outboxcdc.sql.internal.task.ConnectorDefaults;
 import io.outboxcdc.sql.internal.task.Safeguard;
 import io.outboxcdc.sql.internal.task.TaskCode;
 import org.apache.kafka.clients.producer.ProducerConfig;
@@ -115,7 +116,11 @@ public final class DeliveryGuard {
         int maxBytes = (int) Math.min(
                 watch.config.getInt(ProducerConfig.MAX_REQUEST_SIZE_CONFIG),
                 watch.config.getLong(ProducerConfig.BUFFER_MEMORY_CONFIG));
-        OutputLimits limits = new OutputLimits(maxBytes, GuardOption.maxRejections(watch.settings), watch.catalog);
+        OutputLimits limits = new OutputLimits(
+                maxBytes,
+                GuardOption.maxRejections(watch.settings),
+                ConnectorDefaults.isStockCompatible(watch.settings),
+                watch.catalog);
         try {
             return ChainInstaller.install(
                     worker,

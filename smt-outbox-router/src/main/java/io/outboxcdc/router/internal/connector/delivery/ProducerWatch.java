@@ -54,11 +54,11 @@ final class ProducerWatch {
         Producer<byte[], byte[]> original = worker.producer();
         SendBuffer.lift(original, config);
         admin = adminOf(config);
-        catalog = new KafkaTopicCatalog(admin, !new LaterTransforms(settings).mayRename());
         // With fewer acks, an acknowledged record can be past the end that Kafka reports.
         losses = Set.of("all", "-1").contains(config.getString(ProducerConfig.ACKS_CONFIG))
                 ? Optional.of(new LossDetector(new KafkaLogs(admin, adminSettings(config))))
                 : Optional.empty();
+        catalog = new KafkaTopicCatalog(admin, !new LaterTransforms(settings).mayRename(), this::writtenTopics);
         BatchLimit batchLimit = new BatchLimit(config.getInt(ProducerConfig.BATCH_SIZE_CONFIG), catalog);
         PartitionGrouping grouping = PartitionGrouping.of(config, settings, catalog, RUNNING::size);
         FailStop failStop =
@@ -71,6 +71,10 @@ final class ProducerWatch {
         promptFlush = offsetsTopic.isEmpty() && PromptFlush.isNeeded(config)
                 ? Optional.of(new PromptFlush(original::flush, threads))
                 : Optional.empty();
+    }
+
+    private Set<String> writtenTopics() {
+        return losses.map(detector -> detector.marks().keySet()).orElse(Set.of());
     }
 
     private BatchingSender senderFor(Producer<byte[], byte[]> original) {

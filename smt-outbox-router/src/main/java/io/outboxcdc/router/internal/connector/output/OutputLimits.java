@@ -6,6 +6,7 @@ import io.outboxcdc.router.internal.smt.model.DeadLetterReason;
 import io.outboxcdc.router.internal.smt.model.TopicName;
 import io.outboxcdc.router.internal.smt.topic.TopicCatalog;
 import io.outboxcdc.router.internal.smt.topic.TopicLimits;
+import io.outboxcdc.sql.internal.task.RouterDefaults;
 import org.apache.kafka.connect.source.SourceRecord;
 
 import java.util.Optional;
@@ -16,12 +17,9 @@ import java.util.Optional;
  * @param maxRequestBytes the producer's {@code max.request.size}
  * @param maxRejections the value of {@link #MAX_REJECTIONS}
  */
-public record OutputLimits(int maxRequestBytes, int maxRejections, TopicCatalog topics) {
+public record OutputLimits(int maxRequestBytes, int maxRejections, boolean stockCompatible, TopicCatalog topics) {
 
     public static final String MAX_REJECTIONS = "max.consecutive.rejections";
-
-    /** What the producer adds to a record's size for batch and record framing. */
-    private static final int FRAMING_BYTES = 100;
 
     static boolean hasLegalTopic(SourceRecord record) {
         return record.topic() != null && TopicName.isLegal(record.topic());
@@ -39,7 +37,7 @@ public record OutputLimits(int maxRequestBytes, int maxRejections, TopicCatalog 
     }
 
     private Optional<RejectedException> violation(Encoded record, TopicLimits topic) {
-        int maxBytes = Math.min(maxRequestBytes - FRAMING_BYTES, topic.maxRecordBytes());
+        int maxBytes = Math.min(maxRequestBytes - RouterDefaults.FRAMING_BYTES, topic.maxRecordBytes(stockCompatible));
         if (record.size() > maxBytes) {
             return Optional.of(new RejectedException(
                     DeadLetterReason.RECORD_TOO_LARGE,

@@ -160,8 +160,8 @@ public enum RouterOption {
             "Maximum number of event topics",
             OptionKind.number(Check.COUNT),
             MEDIUM,
-            "Maximum number of event topics; a row that needs one more is invalid. By default OutboxConnector"
-                    + " allows 100, where it can count them. Debezium's class counts only those used since the task started."),
+            "Maximum number of the connector's own event topics; a row that needs one more is invalid."
+                    + " OutboxConnector allows 100 by default. Debezium's class counts only those used since the task started."),
     TOMBSTONES(
             "route.tombstone.on.empty.payload",
             Group.ROUTER,
@@ -183,7 +183,7 @@ public enum RouterOption {
             OptionKind.flag(Check.ANY),
             MEDIUM,
             "Publishes the rows that only the stock router accepts, and takes its defaults for on.null.payload"
-                    + " and both table.json.payload options."),
+                    + " and both table.json.payload options. It raises the default of max.record.bytes to 1048476."),
     EVENT_TYPE_HEADER(
             "event.type.header",
             Group.EVENTS,
