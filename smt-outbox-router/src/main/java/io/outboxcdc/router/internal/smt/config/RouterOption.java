@@ -249,7 +249,7 @@ public enum RouterOption {
             "Unmasked dead letters",
             OptionKind.flag(Check.ANY),
             LOW,
-            "Keeps the whole row in a dead letter although a later transform may mask values."),
+            "Keeps all values in a dead letter although a later transform may mask values."),
     MAX_HELD(
             "hold.max.aggregates",
             Group.SAFETY,
