@@ -64,7 +64,8 @@ BEGIN
     -- Versioned installation. outboxctl trusts outbox_schema_version only if this procedure's source contains those two words, so keep
     -- them. Scripts before 0.4.0 replace the procedure without updating that table.
     FOR item IN
-        SELECT format('TABLE %s', oid::regclass) AS name, 'r' AS kind, relowner AS owner, relacl AS acl
+        SELECT format('TABLE %s', oid::regclass) AS name, CASE relkind WHEN 'S' THEN 'S' ELSE 'r' END AS kind,
+            relowner AS owner, relacl AS acl
         FROM pg_class WHERE oid = ANY (tables::regclass[])
         UNION ALL
         SELECT format('ROUTINE %s', oid::regprocedure), 'f', proowner, proacl
@@ -75,7 +76,7 @@ BEGIN
         END IF;
         SELECT string_agg(DISTINCT CASE grantee WHEN 0 THEN 'PUBLIC' ELSE grantee::regrole::text END, ', ') INTO revoked
         FROM aclexplode(item.acl)
-        WHERE (grantee <> 0 OR item.kind = 'r')
+        WHERE (grantee <> 0 OR item.kind <> 'f')
           AND pg_get_userbyid(grantee) NOT IN ('outbox_owner', 'outbox_cdc', 'outbox_monitor', 'outbox_relay')
           AND grantee IN (SELECT d.grantee FROM pg_default_acl, aclexplode(defaclacl) d
               WHERE defaclobjtype::text = item.kind AND defaclnamespace IN (0, 'public'::regnamespace)

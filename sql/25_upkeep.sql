@@ -638,8 +638,10 @@ BEGIN
     INTO batch USING now() - settings.retention, age_zero,
         CASE WHEN audited.before_xid < mark.confirmed_before THEN audited.before_xid ELSE mark.confirmed_before END, settings.batch_rows;
     PERFORM public.outbox_note_large_rows('public.outbox', batch);
+    PERFORM set_config('outbox_script.own_deletion', 'on', true);
     EXECUTE 'DELETE FROM public.outbox AS event WHERE ctid = ANY ($1) AND ' || not_kept USING batch;
     GET DIAGNOSTICS deleted = ROW_COUNT;
+    PERFORM set_config('outbox_script.own_deletion', 'off', true);
     IF deleted = 0 AND EXISTS (SELECT FROM public.outbox WHERE created_at < now() - settings.retention) THEN
         EXECUTE format('SELECT $2 - age(xmin), %s FROM public.outbox AS event WHERE created_at < $1 AND %s ORDER BY created_at LIMIT 1',
             released, not_kept)

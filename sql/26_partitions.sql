@@ -57,6 +57,7 @@ DECLARE
     settings public.outbox_upkeep;
     step interval;
     starts timestamp;
+    added oid;
 BEGIN
     PERFORM public.outbox_upkeep_begins();
     SELECT * INTO STRICT settings FROM public.outbox_upkeep;
@@ -91,6 +92,9 @@ BEGIN
         EXECUTE format('CREATE TABLE public.%I (LIKE %s INCLUDING ALL EXCLUDING IDENTITY)', made, root);
         EXECUTE format('ALTER TABLE %s ATTACH PARTITION public.%I FOR VALUES FROM (%L) TO (%L)', root, made,
             range_from, range_to);
+        added := format('public.%I', made)::regclass;
+        PERFORM public.outbox_watch_table(added);
+        UPDATE public.outbox_deletion SET watched = watched || jsonb_build_object(added, public.outbox_watched_now() -> added::text);
         INSERT INTO public.outbox_partition (partition_name, range_from, range_to)
         VALUES (made, outbox_make_partitions.range_from, outbox_make_partitions.range_to);
         RETURN NEXT;
@@ -315,6 +319,9 @@ BEGIN
                     EXECUTE format('DROP TABLE IF EXISTS public.%I', sealed);
                     dropped := true;
                 END IF;
+                -- The slots have confirmed its events, so this is no deletion of undelivered ones.
+                UPDATE public.outbox_deletion SET watched = watched - due.oid::oid::text
+                WHERE due.oid IS NOT NULL AND NOT EXISTS (SELECT FROM pg_class c WHERE c.oid = due.oid);
             EXCEPTION WHEN lock_not_available OR dependent_objects_still_exist THEN
                 reason := SQLERRM;
             END;
@@ -342,6 +349,7 @@ BEGIN
     WHERE l.logged_at < now() - u.retention AND l.logged_at < (
         SELECT logged_at FROM public.outbox_slot_log
         ORDER BY logged_at DESC OFFSET (SELECT audit_rows - 1 FROM public.outbox_upkeep) LIMIT 1);
+    PERFORM public.outbox_look_at_deletions();
 END
 $drop$;
 

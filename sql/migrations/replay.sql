@@ -48,6 +48,7 @@ BEGIN
 
     -- A stored event may have a header that the outbox now reserves. Its check exempts this setting, as for a restore.
     SET LOCAL check_function_bodies = off;
+    PERFORM set_config('outbox_script.own_deletion', 'on', true);
     EXECUTE format('CREATE TEMPORARY TABLE again AS
         SELECT %s, created_at, created_at AS again_committed, 0::bigint AS again_command, ctid AS again_place
         FROM public.outbox WITH NO DATA', columns);
@@ -68,6 +69,7 @@ BEGIN
         EXECUTE format('DELETE FROM ONLY %s WHERE created_at >= $1 AND (%s) AND id IN (SELECT id FROM pg_temp.again)',
             part, row_filter) USING since;
     END LOOP;
+    PERFORM set_config('outbox_script.own_deletion', 'off', true);
     -- One statement for each row, so that the rows keep their order in a later replay.
     FOR place IN SELECT ctid FROM pg_temp.again ORDER BY again_committed, created_at, again_command, again_place LOOP
         EXECUTE format('INSERT INTO public.outbox (%1$s, created_at) OVERRIDING SYSTEM VALUE

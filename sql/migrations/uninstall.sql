@@ -22,7 +22,7 @@ DECLARE
     relations constant name[] := ARRAY[
         'outbox_schema_version', 'outbox_slot', 'outbox_slot_log',
         'outbox_upkeep', 'outbox_retention_mark', 'outbox_kept_row', 'outbox_kept_copy', 'outbox_large_row', 'outbox_letter_scan',
-        'outbox_partition',
+        'outbox_partition', 'outbox_deletion', 'outbox_deleted_lsn', 'outbox_self_deleted',
         'outbox_waiting', 'outbox_held', 'outbox_hold_schema', 'outbox_hold_reader', 'outbox_hold_decision',
         'outbox_shard', (parse_ident('public.outbox_relay'))[2], 'outbox_relay_topic',
         'outbox_audit_state', 'outbox_audit_mark', 'outbox_audit_event',
@@ -39,6 +39,8 @@ DECLARE
         'public.outbox_reduce_partition', 'public.outbox_drop_partitions', 'public.outbox_note_kept', 'public.outbox_maintain',
         'public.outbox_recovery_open', 'public.outbox_recovery_rows', 'public.outbox_recovery_end',
         'public.outbox_publication_changed', 'public.outbox_lacks_audit',
+        'public.outbox_mark_deleted', 'public.outbox_on_deletion', 'public.outbox_watched_now',
+        'public.outbox_watch_table', 'public.outbox_slots_passed', 'public.outbox_look_at_deletions', 'public.outbox_deleted_events',
         'public.outbox_guard_publication', 'public.outbox_emit', 'public.outbox_shard_of', 'public.outbox_wake_relays',
         'public.outbox_number_at_commit'];
     events constant regclass := to_regclass('public.outbox');
@@ -106,13 +108,14 @@ BEGIN
             PERFORM public.outbox_look_at_slots();
             problems := array_remove(ARRAY[public.outbox_slots_behind(NULL)], NULL);
             IF problems = '{}' THEN
-                -- In pgoutput, I starts an inserted row, and M a logical message, whose prefix begins at byte 11.
+                -- In pgoutput, I starts an inserted row, and M a logical message, whose prefix begins at byte 11, or 15 if its
+                -- transaction is streamed. Streaming keeps large transactions off the disk, and counts their events even if they abort.
                 problems := ARRAY(SELECT format('slot %s has %s undelivered event(s)', slot_name, count(*))
                     FROM public.outbox_slot, pg_logical_slot_peek_binary_changes(slot_name, NULL, NULL,
-                        'proto_version', '1', 'publication_names', quote_ident(publication_name), 'messages', 'true')
+                        'proto_version', '2', 'streaming', 'on', 'publication_names', quote_ident(publication_name), 'messages', 'true')
                     WHERE get_byte(data, 0) = ascii('I') OR get_byte(data, 0) = ascii('M') AND position(
                         (SELECT convert_to(public.outbox_installed_settings() ->> 'message_prefix', 'UTF8') || decode('00', 'hex'))
-                        IN substr(data, 11)) = 1
+                        IN substr(data, 11)) IN (1, 5)
                     GROUP BY slot_name);
             END IF;
         ELSIF has_registry AND NOT EXISTS (
@@ -145,7 +148,8 @@ BEGIN
         SELECT 2, format('DROP PUBLICATION %I', pubname) FROM pg_publication p WHERE pubname = ANY (publications)
         UNION ALL
         SELECT 3, format('DROP TRIGGER %I ON %s', tgname, tgrelid::regclass) FROM pg_trigger
-        WHERE tgfoid IN (to_regproc('public.outbox_wake_relays'), to_regproc('public.outbox_number_at_commit'))
+        WHERE tgfoid IN (to_regproc('public.outbox_wake_relays'), to_regproc('public.outbox_number_at_commit'),
+            to_regproc('public.outbox_on_deletion'))
         UNION ALL
         SELECT 3, 'DROP INDEX IF EXISTS public.outbox_unpublished' WHERE has_relay
         UNION ALL
@@ -156,7 +160,7 @@ BEGIN
           AND refobjid IN (to_regproc('public.outbox_event_is_legal'), to_regproc('public.outbox_refuse'))
         UNION ALL
         SELECT CASE WHEN relkind = 'v' OR relname IN ('outbox_recovery_page', 'outbox_kept_copy') THEN 10 ELSE 11 END,
-            format('DROP %s %s', CASE relkind WHEN 'v' THEN 'VIEW' ELSE 'TABLE' END, oid::regclass)
+            format('DROP %s %s', CASE relkind WHEN 'v' THEN 'VIEW' WHEN 'S' THEN 'SEQUENCE' ELSE 'TABLE' END, oid::regclass)
         FROM pg_class WHERE relnamespace = 'public'::regnamespace AND relname = ANY (relations) AND relowner = 'outbox_owner'::regrole
           AND NOT (relname IN ('outbox_partition', 'outbox_upkeep') AND EXISTS (SELECT FROM pg_partitioned_table WHERE partrelid = events))
         UNION ALL

@@ -15,7 +15,7 @@ final class ScriptRenderer {
      */
     private static final String FIXED =
             "outbox_(?:aggregate_\\w+|headers_\\w+|payload_not_null|record_size|text_encoding"
-                    + "|sealed|event_legal|wake_relays|number_at_commit|oid|table|nth|written|script|to_partitions\\w+)"
+                    + "|sealed|event_legal|wake_relays|number_at_commit|on_(?:delete|update|truncate)|oid|table|nth|written|script|to_partitions\\w+)"
                     + "|inbox_(?:\\w+_not_blank|message_state)";
 
     /** Roles and the event trigger, which no schema contains. */

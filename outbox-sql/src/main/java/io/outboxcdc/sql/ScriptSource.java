@@ -20,6 +20,7 @@ final class ScriptSource {
             "10_roles.sql",
             "15_event_rules.sql",
             "20_outbox.sql",
+            "24_deletions.sql",
             "25_upkeep.sql",
             "26_partitions.sql",
             "27_maintain.sql",

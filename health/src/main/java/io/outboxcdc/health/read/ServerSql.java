@@ -156,7 +156,7 @@ final class ServerSql {
                 END.formatted(server.position("pg_current_wal_flush_lsn()")));
     }
 
-    /** All slots but the monitor's own copies. Spill files are listed only for those in the parameter, because a concurrent drop fails the listing. */
+    /** All slots. Spill files are listed only for those in the parameter, because a concurrent drop fails the listing. */
     static String slots(Capabilities server) {
         // A crash resets the slot's counters and ends this connection, so the connection's start time can stand in for
         // the reset time.
@@ -181,7 +181,6 @@ final class ServerSql {
                 LEFT JOIN %s d ON d.slot_name = s.slot_name
                 CROSS JOIN %s w
                 CROSS JOIN (SELECT ?::text[] AS names) e
-                WHERE NOT (s.temporary AND starts_with(s.slot_name, '%s'))
                 """.formatted(
                         InactiveSlots.RELEASED,
                         server.has(Source.SPILL_FILES)
@@ -190,8 +189,7 @@ final class ServerSql {
                                 : "NULL::bigint",
                         ReplicationSlot.QUERY,
                         server.sql(Source.SLOT_STATISTICS, "pg_stat_replication_slots", noCounters),
-                        server.sql(Source.WAL_STATISTICS, "pg_stat_wal", session),
-                        ReplicationSlot.COPY_PREFIX);
+                        server.sql(Source.WAL_STATISTICS, "pg_stat_wal", session));
     }
 
     /** Reads the oldest rows of each shard by the relay's index, which needs the shard count as a literal, and estimates the rest. */

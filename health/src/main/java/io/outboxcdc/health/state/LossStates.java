@@ -6,6 +6,7 @@ import io.outboxcdc.pipeline.check.finding.DestructiveStep;
 import io.outboxcdc.pipeline.check.finding.Evidence;
 import io.outboxcdc.pipeline.connect.TaskFailure;
 import io.outboxcdc.pipeline.connect.offset.Gap;
+import io.outboxcdc.pipeline.postgres.slot.SlotRegistration;
 
 import java.util.Optional;
 
@@ -16,6 +17,14 @@ final class LossStates {
 
     static StateFinding missing(Observation sample, ServerFacts server) {
         String missing = "there is no logical slot " + sample.expected().slot() + " in this database";
+        if (sample.registration().filter(SlotRegistration::wasDropped).isPresent() && !server.inRecovery()) {
+            return new StateFinding(
+                    SlotState.MISSING,
+                    "the monitor has dropped slot " + sample.expected().slot() + " before its WAL filled the disk",
+                    "Remove what stalled the connector, and delete no outbox row. "
+                            + RecoveryAdvice.or(
+                                    "A monitor with the recovery's login then replays the events.", sample));
+        }
         if (sample.otherSlot().isPresent()) {
             return new StateFinding(
                     SlotState.MISSING,

@@ -478,14 +478,14 @@ public final class SampleBuilder {
     /** The same, and when. */
     public SampleBuilder registered(long bytesAgo, Instant at) {
         registered = Optional.of(new SlotRegistration(
-                new SlotRow("outbox", head - bytesAgo, at, false, 0, false, Optional.empty()), false));
+                new SlotRow("outbox", head - bytesAgo, at, false, 0, false, false, Optional.empty()), false));
         return this;
     }
 
     /** The registration says that events have to be sent again. */
     public SampleBuilder replayPending() {
         registered = registered.map(known -> new SlotRegistration(
-                new SlotRow("outbox", known.position().position(), known.at(), true, 0, false, Optional.empty()),
+                new SlotRow("outbox", known.position().position(), known.at(), true, 0, false, false, Optional.empty()),
                 false));
         return this;
     }
@@ -515,7 +515,7 @@ public final class SampleBuilder {
     /** A recovery is running. */
     public SampleBuilder recovering() {
         registered = registered.map(known -> new SlotRegistration(
-                new SlotRow("outbox", known.position().position(), known.at(), true, 0, false, Optional.empty()),
+                new SlotRow("outbox", known.position().position(), known.at(), true, 0, false, false, Optional.empty()),
                 true));
         return this;
     }

@@ -36,8 +36,8 @@ class ReleasedSlotIT extends WatchedRecovery {
         pipeline.deployConnector();
         DatabaseAddress address =
                 new DatabaseAddress(PostgresUrl.parse(stack.postgres().jdbcUrl(), Map.of()));
-        try (SequencedEvents events = new SequencedEvents(stack, stack.postgres(), TOPIC, 10, 100);
-                DiskGuard guard = new DiskGuard(address, NAME)) {
+        try (SequencedEvents events = new SequencedEvents(stack, stack.postgres(), TOPIC, 10, 100)) {
+            DiskGuard guard = new DiskGuard(address, NAME);
             events.write(20);
             events.awaitArrived(20, SOON);
             stack.connect().pause(NAME);

@@ -7,6 +7,7 @@ import io.outboxcdc.health.state.SlotState;
 import io.outboxcdc.pipeline.Reading;
 import io.outboxcdc.pipeline.binding.Misdirection;
 import io.outboxcdc.pipeline.connect.TaskFailure;
+import io.outboxcdc.pipeline.postgres.slot.SlotRegistration;
 
 import java.util.Optional;
 
@@ -28,7 +29,13 @@ public final class Causes {
             case MISSING ->
                 sample.wrongDatabase()
                         .map(Causes::misdirected)
-                        .orElse(Diagnosis.cause(AlertRule.SLOT_MISSING, "The " + slot + " does not exist."));
+                        .orElse(Diagnosis.cause(
+                                AlertRule.SLOT_MISSING,
+                                sample.registration()
+                                                .filter(SlotRegistration::wasDropped)
+                                                .isPresent()
+                                        ? "The monitor has dropped " + slot + " before its WAL filled the disk."
+                                        : "The " + slot + " does not exist."));
             case LOST -> Diagnosis.cause(AlertRule.SLOT_LOST, "PostgreSQL has invalidated " + slot + ".");
             case OFFSET_GAP -> summary(AlertRule.OFFSET_GAP);
             case OFFSET_AHEAD -> summary(AlertRule.OFFSET_AHEAD);

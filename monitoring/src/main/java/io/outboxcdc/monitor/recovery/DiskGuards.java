@@ -32,12 +32,10 @@ public final class DiskGuards implements AutoCloseable {
 
     /** Starts a check of each slot whose last check has ended. */
     public void after(HealthSample sample) {
-        for (GuardedSlot known : List.copyOf(slots.values())) {
-            if (sample.slot(known.slot().database(), known.slot().slot()).isEmpty()) {
-                known.stop();
-                slots.remove(known.slot().key());
-            }
-        }
+        slots.values()
+                .removeIf(known -> sample.slot(
+                                known.slot().database(), known.slot().slot())
+                        .isEmpty());
         for (SlotStatus status : sample.slots()) {
             ExpectedSlot slot = status.expected();
             DatabaseAddress login = logins.get(slot.database());
@@ -62,7 +60,7 @@ public final class DiskGuards implements AutoCloseable {
         return slots.values().stream().flatMap(slot -> slot.notice().stream()).toList();
     }
 
-    /** Adds to the alerts about a slot or its database why the slot stays, or that it was dropped. */
+    /** Adds to the alerts about a slot or its database why the slot stays. */
     public AlertEngine.Details explain(AlertEngine.Details details) {
         return new DropDetails(details, List.copyOf(slots.values()));
     }
@@ -71,6 +69,5 @@ public final class DiskGuards implements AutoCloseable {
     @Override
     public void close() {
         threads.shutdownNow();
-        slots.values().forEach(GuardedSlot::stop);
     }
 }

@@ -8,7 +8,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.stream.Collectors;
 
-/** The text of alerts, with what has become of the last step before a full disk. */
+/** The text of alerts, with the reason why a slot stays although it fills the disk. */
 record DropDetails(AlertEngine.Details details, List<GuardedSlot> slots) implements AlertEngine.Details {
 
     @Override

@@ -31,7 +31,6 @@ final class GuardedSlot {
     private final Semaphore idle = new Semaphore(1);
     private volatile Status status = Status.READY;
     private volatile boolean hasWalLimit;
-    private volatile boolean stopped;
 
     GuardedSlot(DatabaseAddress login, ExpectedSlot slot) {
         this.slot = slot;
@@ -52,22 +51,7 @@ final class GuardedSlot {
                 } finally {
                     idle.release();
                 }
-                if (stopped) {
-                    stop();
-                }
             });
-        }
-    }
-
-    /** A running check discards the slot's copy when it ends. */
-    void stop() {
-        stopped = true;
-        try {
-            if (idle.tryAcquire()) {
-                guard.close();
-            }
-        } catch (SQLException e) {
-            LOG.debug("The server drops the copy of slot {} with its session.", slot.slot(), e);
         }
     }
 
@@ -75,19 +59,13 @@ final class GuardedSlot {
         return status.state() == State.READY || status.state() == State.DROPPED;
     }
 
-    /** What an alert must say. */
+    /** What an alert must say. The slot's state reports a drop, since another monitor may have made it. */
     Optional<String> outcome() {
         Status now = status;
-        return switch (now.state()) {
-            case READY, UNABLE -> Optional.empty();
-            case KEPT ->
-                Optional.of(Words.sentence("The monitor will not drop slot " + slot.slot()
-                        + " to save the disk, because " + now.reason()));
-            case DROPPED ->
-                Optional.of(
-                        "The monitor has dropped slot " + slot.slot()
-                                + " before its WAL filled the disk. The outbox keeps its events, and they are replayed once the connector can deliver.");
-        };
+        return now.state() == State.KEPT
+                ? Optional.of(Words.sentence(
+                        "The monitor will not drop slot " + slot.slot() + " to save the disk, because " + now.reason()))
+                : Optional.empty();
     }
 
     /** Under a WAL limit, the server protects the disk instead. */
@@ -110,7 +88,7 @@ final class GuardedSlot {
         } catch (SQLException e) {
             report(new Status(ifFailed, "its check failed: " + SqlErrors.firstLine(e)));
         } catch (RuntimeException e) {
-            report(new Status(ifFailed, "its check failed: " + e.getMessage()));
+            report(new Status(ifFailed, "its check failed: " + e));
         } catch (InterruptedException e) {
             Thread.currentThread().interrupt();
         }
@@ -119,7 +97,9 @@ final class GuardedSlot {
     private void report(Status found) {
         boolean changed = found.state() != status.state();
         status = found;
-        if (changed) {
+        if (found.state() == State.DROPPED) {
+            LOG.warn("The monitor has dropped slot {} before its WAL filled the disk.", slot.slot());
+        } else if (changed) {
             notice().ifPresent(sentence -> LOG.warn("{}", sentence));
         }
     }

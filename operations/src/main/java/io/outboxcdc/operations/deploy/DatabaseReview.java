@@ -145,8 +145,8 @@ final class DatabaseReview {
         }
         long late;
         try {
-            late = new LossEstimator(connection, slot)
-                    .lateCommits(Pipeline.of(settings).publicationAsWritten(), position.get(), time.get());
+            late = new LossEstimator(connection, database, slot)
+                    .lateCommits(context, Pipeline.of(settings).publicationAsWritten(), position.get(), time.get());
         } catch (SQLException e) {
             return List.of(OffsetReview.passedUnknown(slot, e));
         }

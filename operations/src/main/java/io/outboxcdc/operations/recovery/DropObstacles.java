@@ -14,8 +14,8 @@ import java.util.List;
 import java.util.Optional;
 
 /**
- * Finds what could lose or reorder an event if the slot were dropped, whatever it holds now. These checks also cover the events that
- * are written while there is no slot. It asks only PostgreSQL, and changes nothing.
+ * Finds what could lose or reorder an event if the slot were dropped now. These checks also cover the events that are written while
+ * there is no slot. It asks only PostgreSQL, and decodes nothing.
  */
 record DropObstacles(Connection connection, String slot) {
 
@@ -43,7 +43,10 @@ record DropObstacles(Connection connection, String slot) {
     private List<String> of(OutboxTables outbox) throws SQLException {
         List<MappedTable> tables = outbox.selectedIfAny(connection);
         RecoveryRisks risks = new RecoveryRisks(connection, outbox.pipeline());
-        List<String> obstacles = new ArrayList<>(risks.possibleLosses(slot, tables));
+        for (MappedTable table : tables) {
+            new Deletions(connection, table.id()).look();
+        }
+        List<String> obstacles = new ArrayList<>(risks.possibleLosses(slot, tables, true));
         for (MappedTable table : tables) {
             if (SlotRegistry.of(connection, slot, List.of(table.id())).read().isEmpty()) {
                 obstacles.add("the cleanup of " + table.id().unquoted() + " would not wait for the replay");

@@ -6,6 +6,7 @@ import io.outboxcdc.pipeline.connect.TaskFailure;
 import io.outboxcdc.pipeline.connect.offset.OffsetCheck;
 import io.outboxcdc.pipeline.model.Pipeline;
 import io.outboxcdc.pipeline.postgres.catalog.ReplicationSlot;
+import io.outboxcdc.pipeline.postgres.slot.SlotRegistration;
 import io.outboxcdc.sql.internal.task.TaskCode;
 
 import java.util.EnumSet;
@@ -16,6 +17,7 @@ import java.util.Set;
  * What decides whether and how a slot is recovered.
  *
  * @param replayPending whether events are known to have been skipped, or an earlier recovery is unfinished
+ * @param dropped whether the monitor dropped the slot to save the disk
  * @param failure why the task has failed
  * @param formerDelivery see {@link FormerDelivery}; read only for a replay that nothing else blocks
  */
@@ -24,6 +26,7 @@ public record RecoveryFacts(
         OffsetStatus offset,
         ConnectorStatus connector,
         boolean replayPending,
+        boolean dropped,
         Optional<TaskFailure> failure,
         Optional<String> formerDelivery) {
     /** The task's failure codes that indicate a gap. The task can detect gaps that the positions do not show. */
@@ -68,15 +71,6 @@ public record RecoveryFacts(
         }
     }
 
-    RecoveryFacts(
-            SlotStatus slot,
-            OffsetStatus offset,
-            ConnectorStatus connector,
-            boolean replayPending,
-            Optional<TaskFailure> failure) {
-        this(slot, offset, connector, replayPending, failure, Optional.empty());
-    }
-
     /** Interprets a reading in which the offset was read before the server. */
     static RecoveryFacts of(
             Pipeline pipeline, SlotContext found, ConnectorStatus connector, Optional<TaskFailure> failure) {
@@ -108,7 +102,12 @@ public record RecoveryFacts(
                     ? OffsetStatus.COVERED
                     : OffsetStatus.GAP;
         }
-        return new RecoveryFacts(slot, offset, connector, found.server().replayPending(), failure);
+        boolean dropped = found.server()
+                .registration()
+                .filter(SlotRegistration::wasDropped)
+                .isPresent();
+        return new RecoveryFacts(
+                slot, offset, connector, found.server().replayPending(), dropped, failure, Optional.empty());
     }
 
     /**
@@ -136,14 +135,14 @@ public record RecoveryFacts(
     }
 
     RecoveryFacts withSlot(SlotStatus status) {
-        return new RecoveryFacts(status, offset, connector, replayPending, failure, formerDelivery);
+        return new RecoveryFacts(status, offset, connector, replayPending, dropped, failure, formerDelivery);
     }
 
     RecoveryFacts withReplayPending() {
-        return new RecoveryFacts(slot, offset, connector, true, failure, formerDelivery);
+        return new RecoveryFacts(slot, offset, connector, true, dropped, failure, formerDelivery);
     }
 
     RecoveryFacts withFormerDelivery(Optional<String> description) {
-        return new RecoveryFacts(slot, offset, connector, replayPending, failure, description);
+        return new RecoveryFacts(slot, offset, connector, replayPending, dropped, failure, description);
     }
 }

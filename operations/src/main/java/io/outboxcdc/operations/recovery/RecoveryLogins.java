@@ -24,7 +24,7 @@ record RecoveryLogins(Connection connection, TableName outbox) {
                 CASE WHEN NOT has_schema_privilege(relowner, relnamespace, 'CREATE')
                     THEN format('GRANT CREATE ON SCHEMA %s TO %s;', relnamespace::regnamespace, relowner::regrole) END], NULL)
                 || ARRAY(SELECT format('GRANT EXECUTE ON FUNCTION %s TO %I;', p.oid::regprocedure, rolname) FROM pg_proc p
-                         WHERE proname IN ('pg_drop_replication_slot', 'pg_logical_slot_peek_binary_changes')
+                         WHERE proname = 'pg_drop_replication_slot'
                              AND NOT has_function_privilege(r.oid, p.oid, 'EXECUTE')) AS statements
             FROM pg_class c, pg_roles r, LATERAL (SELECT pg_has_role(r.oid, relowner, 'USAGE') AS owns,
                 rolreplication OR coalesce(pg_has_role(r.oid, to_regrole('rds_replication'), 'MEMBER'), false) AS replicates,

@@ -20,13 +20,15 @@ import java.util.stream.Stream;
  *
  * @param blockers problems that no option overrides
  * @param losses ways in which events may be lost
+ * @param afterDrop whether the monitor dropped the slot. It promised a recovery, so doubtful rows are replayed without asking
  */
 public record RecoveryPlan(
         Action action,
         RecoveryOptions options,
         List<String> blockers,
         List<String> losses,
-        Optional<Rehearsal> rehearsal) {
+        Optional<Rehearsal> rehearsal,
+        boolean afterDrop) {
     public enum Action {
         NONE,
         RESUME,
@@ -51,11 +53,13 @@ public record RecoveryPlan(
         options.since()
                 .filter(time -> action.replays())
                 .ifPresent(time -> losses.add("events written before " + time + " are not replayed"));
-        return new RecoveryPlan(action, options, blocker.stream().toList(), List.copyOf(losses), Optional.empty());
+        return new RecoveryPlan(
+                action, options, blocker.stream().toList(), List.copyOf(losses), Optional.empty(), facts.dropped());
     }
 
     RecoveryPlan withRisks(List<String> moreBlockers, List<String> moreLosses) {
-        return new RecoveryPlan(action, options, concat(blockers, moreBlockers), concat(losses, moreLosses), rehearsal);
+        return new RecoveryPlan(
+                action, options, concat(blockers, moreBlockers), concat(losses, moreLosses), rehearsal, afterDrop);
     }
 
     RecoveryPlan withRehearsal(Rehearsal result) {
@@ -64,7 +68,7 @@ public record RecoveryPlan(
                 : List.of("the outbox rejects " + Words.count(result.refused().size(), "event"));
         // Only a new slot has the snapshot that completes a list.
         Action next = result.reinsertion().isEmpty() ? Action.RECREATE : action;
-        return new RecoveryPlan(next, options, blockers, concat(losses, rejected), Optional.of(result));
+        return new RecoveryPlan(next, options, blockers, concat(losses, rejected), Optional.of(result), afterDrop);
     }
 
     /** Whether applying it would start the connector without a replay. */
@@ -130,14 +134,17 @@ public record RecoveryPlan(
             refusals.add(String.join("; ", losses) + ". To proceed, pass --accept-loss"
                     + (options.unattended() ? " instead of --watch." : "."));
         }
+        if (afterDrop || options.removed().isPresent()) {
+            return refusals;
+        }
         long uncertain = rehearsal.map(each -> each.removed().uncertain()).orElse(0L);
         String choice =
                 " Pass --removed-records=replay to risk duplicates, or --removed-records=skip to risk their loss.";
-        if (uncertain > 0 && options.removed().isEmpty()) {
+        if (uncertain > 0) {
             refusals.add(Words.count(uncertain, "row")
                     + " may have been delivered, and then compacted, expired, rerouted or hidden by ACLs." + choice);
         }
-        if (unproven() > 0 && options.removed().isEmpty()) {
+        if (unproven() > 0) {
             refusals.add(ReusedIds.describeUnproven(unproven()) + choice);
         }
         return refusals;
@@ -149,6 +156,7 @@ public record RecoveryPlan(
      */
     private List<String> republishedHistory() {
         if (!options.unattended()
+                || afterDrop
                 || rehearsal.isEmpty()
                 || options.removed().equals(Optional.of(RecoveryOptions.Removed.REPLAY))) {
             return List.of();

@@ -236,7 +236,7 @@ public final class RecoveryPlanner {
         return facts.isSlotFree()
                 && RecoveryPlan.of(facts, options).blockers().isEmpty()
                 && RecoveryRisks.unavailableStandbys(connection, target.slot()).isEmpty()
-                && new LossEstimator(connection, target.slot()).isUndecodable(found);
+                && new LossEstimator(connection, target.address(), target.slot()).isUndecodable(found);
     }
 
     private List<String> publicationBlockers(RecoveryPlan.Action action) throws SQLException {
@@ -251,7 +251,7 @@ public final class RecoveryPlanner {
         List<String> blockers =
                 publicationBlockers(RecoveryPlan.of(facts, options).action());
         RecoveryPlan plan = RecoveryPlan.of(facts, options)
-                .withRisks(blockers, risks.possibleLosses(target.slot(), tables.selected(connection)));
+                .withRisks(blockers, risks.possibleLosses(target.slot(), tables.selected(connection), false));
         if (!(options.unattended() ? plan.refusals() : plan.blockers()).isEmpty()) {
             return new Planned(found, facts, plan);
         }

@@ -1,13 +1,13 @@
 package io.outboxcdc.operations.recovery;
 
 import io.outboxcdc.delivery.table.MappedTable;
-import io.outboxcdc.operations.slot.EmergencyDrop;
 import io.outboxcdc.operations.slot.RecoverySession;
 import io.outboxcdc.operations.slot.SlotContext;
 import io.outboxcdc.pipeline.model.Pipeline;
 import io.outboxcdc.pipeline.postgres.Sql;
 import io.outboxcdc.pipeline.postgres.SqlErrors;
 import io.outboxcdc.pipeline.postgres.catalog.ReplicationSlot;
+import io.outboxcdc.pipeline.postgres.slot.SlotRegistration;
 
 import java.sql.Connection;
 import java.sql.SQLException;
@@ -33,7 +33,7 @@ record RecoveryPreflight(Connection connection, RecoveryTarget target, SlotConte
             SELECT format('this role lacks a privilege. Run: GRANT EXECUTE ON FUNCTION %s TO %I;', oid::regprocedure, current_user)
             FROM pg_proc
             WHERE proname IN ('pg_logical_emit_message', 'pg_create_logical_replication_slot', 'pg_drop_replication_slot',
-                    'pg_replication_slot_advance', 'pg_logical_slot_peek_binary_changes')
+                    'pg_replication_slot_advance')
                 AND pronamespace = 'pg_catalog'::regnamespace AND 'bytea'::regtype <> ALL (proargtypes)
                 AND (proname <> 'pg_logical_emit_message' OR ?) AND NOT has_function_privilege(oid, 'EXECUTE')""";
 
@@ -54,9 +54,11 @@ record RecoveryPreflight(Connection connection, RecoveryTarget target, SlotConte
         List<String> problems = new ArrayList<>(ownProblems(options));
         // A running task keeps its connection even if its login no longer works.
         // After an emergency drop, a new slot that nothing reads would fill the disk again.
-        EmergencyDrop drop = new EmergencyDrop(
-                connection, target.slot(), target.scope().tables().routed(connection));
-        if (isStreaming() || target.scope().tables().pipeline().takesSnapshot() || drop.awaitsRecovery()) {
+        boolean dropped = found.server()
+                .registration()
+                .filter(SlotRegistration::wasDropped)
+                .isPresent();
+        if (isStreaming() || target.scope().tables().pipeline().takesSnapshot() || dropped) {
             target.connector()
                     .validationErrors()
                     .forEach(error -> problems.add("connector "

@@ -50,7 +50,7 @@ public record RecoveryReadiness(Connection connection, Pipeline pipeline) {
 
     private List<Finding> refusals(String slot, List<MappedTable> tables) throws SQLException {
         List<Finding> findings = new ArrayList<>();
-        for (String loss : new RecoveryRisks(connection, pipeline).possibleLosses(slot, tables)) {
+        for (String loss : new RecoveryRisks(connection, pipeline).possibleLosses(slot, tables, true)) {
             findings.add(
                     finding(
                             NEEDS_OPERATOR,

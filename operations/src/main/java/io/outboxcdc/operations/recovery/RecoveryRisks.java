@@ -11,7 +11,6 @@ import io.outboxcdc.pipeline.postgres.catalog.Catalog;
 import io.outboxcdc.pipeline.postgres.catalog.CatalogReader;
 import io.outboxcdc.pipeline.postgres.catalog.CatalogTable;
 import io.outboxcdc.pipeline.postgres.slot.SynchronizedStandbys;
-import io.outboxcdc.sql.TableName;
 import io.outboxcdc.sql.internal.task.RecoveryOption;
 
 import java.sql.Connection;
@@ -80,34 +79,30 @@ record RecoveryRisks(Connection connection, Pipeline pipeline) {
         return finding.severity() == Finding.Level.CRITICAL && !finding.code().equals("PUBLICATION_ROW_FILTER");
     }
 
-    /** Why the tables may lack an undelivered change; empty if only our retention deletes rows, which waits for the slot. */
-    List<String> possibleLosses(String slot, List<MappedTable> tables) throws SQLException {
+    /**
+     * Why the tables may lack an undelivered change; empty if only our retention has deleted rows, which waits for the slot.
+     *
+     * @param intact whether the slot has skipped nothing so far. The answer is then about losing it now
+     */
+    List<String> possibleLosses(String slot, List<MappedTable> tables, boolean intact) throws SQLException {
         List<String> losses = new ArrayList<>(changesWithoutRows(tables));
-        losses.addAll(unregistered(slot, tables));
-        if (!pipeline.settings().keyword(RecoveryOption.ROWS_KEPT, "").equals("true")) {
-            deletions(slot, tables)
-                    .forEach(deletion -> losses.add(deletion + " (if no row is deleted before delivery, set "
-                            + RecoveryOption.ROWS_KEPT + "=true on the connector for later recoveries)"));
-        }
-        return losses;
-    }
-
-    /** What other than our retention may delete rows, whatever the operator has stated. */
-    List<String> deletions(String slot, List<MappedTable> tables) throws SQLException {
-        List<String> deletions = new ArrayList<>();
+        boolean stated =
+                pipeline.settings().keyword(RecoveryOption.ROWS_KEPT, "").equals("true");
         for (MappedTable table : tables) {
-            List<String> deleters = RowDeleters.of(connection, table.id());
-            if (SlotRegistry.of(connection, slot, List.of(table.id()))
-                    .outboxes()
-                    .isEmpty()) {
-                deletions.add("a cleanup job can delete undelivered rows of "
-                        + table.id().unquoted());
-            } else if (!deleters.isEmpty()) {
-                deletions.add(String.join(" and ", deleters) + " can delete undelivered rows of "
-                        + table.id().unquoted());
+            SlotRegistry registry = SlotRegistry.of(connection, slot, List.of(table.id()));
+            if (!registry.outboxes().isEmpty() && registry.read().isEmpty()) {
+                // Our retention does not wait for an unregistered slot, so no statement of the operator covers it.
+                losses.add("no slot registration protects the rows of "
+                        + table.id().unquoted() + ", so undelivered ones may have been deleted");
+            } else if (!stated) {
+                new Deletions(connection, table.id())
+                        .ofUndelivered(slot, intact)
+                        .ifPresent(deletion ->
+                                losses.add(deletion + " (if no row is ever deleted before its delivery, set "
+                                        + RecoveryOption.ROWS_KEPT + "=true on the connector)"));
             }
         }
-        return deletions;
+        return losses;
     }
 
     private List<String> changesWithoutRows(List<MappedTable> tables) throws SQLException {
@@ -116,19 +111,6 @@ record RecoveryRisks(Connection connection, Pipeline pipeline) {
         others.loss(connection, MappedTable.ids(tables)).ifPresent(losses::add);
         if (others.capturesMessages()) {
             losses.add("events written as logical decoding messages exist only in the WAL");
-        }
-        return losses;
-    }
-
-    /** Our retention does not wait for an unregistered slot, so no statement of the operator covers it. */
-    private List<String> unregistered(String slot, List<MappedTable> tables) throws SQLException {
-        List<String> losses = new ArrayList<>();
-        for (TableName outbox :
-                SlotRegistry.of(connection, slot, MappedTable.ids(tables)).outboxes()) {
-            if (SlotRegistry.of(connection, slot, List.of(outbox)).read().isEmpty()) {
-                losses.add("no slot registration protects the rows of " + outbox.unquoted()
-                        + ", so undelivered ones may have been deleted");
-            }
         }
         return losses;
     }

@@ -90,11 +90,16 @@ public record RecoveryTarget(SlotConnector connector, VerifyOptions scope) {
         return new RepairVersions(connection, scope.tables(), Optional.of(connector.client()));
     }
 
-    /** Whether anything but our retention, which waits for a recovery, may delete outbox rows. */
+    /** Whether something other than our retention, which waits for a recovery, is known or likely to delete outbox rows. */
     public boolean mayDeleteRows(Connection connection) throws SQLException {
-        return !new RecoveryRisks(connection, scope.tables().pipeline())
-                .deletions(slot(), scope.tables().selected(connection))
-                .isEmpty();
+        for (MappedTable table : scope.tables().selected(connection)) {
+            if (new Deletions(connection, table.id())
+                    .ofUndelivered(slot(), true)
+                    .isPresent()) {
+                return true;
+            }
+        }
+        return false;
     }
 
     SlotDatabase database(Connection connection) throws SQLException {

@@ -3,6 +3,7 @@ package io.outboxcdc.operations.recovery;
 import io.outboxcdc.operations.recovery.selection.MissingEvents;
 import io.outboxcdc.operations.recovery.selection.Selected;
 import io.outboxcdc.operations.replay.ReplayQueue;
+import io.outboxcdc.operations.slot.SlotStream;
 import io.outboxcdc.pipeline.Words;
 import io.outboxcdc.pipeline.postgres.Sql;
 import io.outboxcdc.sql.internal.task.Lsn;
@@ -47,7 +48,8 @@ final class ReplayTransaction {
             throws SQLException {
         this.connection = missing.scope().connection();
         this.missing = missing;
-        this.held = new SlotContents(missing);
+        this.held =
+                new SlotContents(missing, !missing.scope().outbox().pipeline().usesOutboxConnector());
         this.queue = ReplayQueue.withoutSaving(connection, missing.scope().tables());
         this.stream = stream;
         this.pause = pause;

@@ -3,53 +3,42 @@ package io.outboxcdc.operations.recovery;
 import io.outboxcdc.delivery.table.MappedTable;
 import io.outboxcdc.delivery.table.Transactions;
 import io.outboxcdc.operations.replay.ReplayQueue;
+import io.outboxcdc.operations.slot.SlotStream;
 import io.outboxcdc.pipeline.model.ColumnRole;
+import io.outboxcdc.pipeline.postgres.DatabaseAddress;
 import io.outboxcdc.pipeline.postgres.Sql;
 import io.outboxcdc.sql.TableName;
-import io.outboxcdc.sql.internal.task.Jdbc;
+import io.outboxcdc.sql.internal.task.Lsn;
 import io.outboxcdc.sql.internal.task.ReplicationMessage;
-import io.outboxcdc.sql.internal.task.ReplicationMessage.Relation;
 import io.outboxcdc.sql.internal.task.SqlTransactions;
 
-import java.nio.ByteBuffer;
 import java.sql.Connection;
-import java.sql.PreparedStatement;
-import java.sql.ResultSet;
 import java.sql.SQLException;
+import java.time.Duration;
 import java.util.ArrayList;
-import java.util.HashMap;
 import java.util.List;
-import java.util.Map;
-import java.util.Objects;
+import java.util.Optional;
 import java.util.function.Consumer;
-
-import static java.nio.charset.StandardCharsets.UTF_8;
 
 /**
  * Separates the rows that precede a new slot from those that it contains. An exported snapshot would do that too, but PostgreSQL
  * refuses to export one while many subtransactions are open anywhere on the server. So this takes a later snapshot, and removes
  * what the slot has decoded. Not thread-safe.
  */
-public final class SlotBoundary {
+public final class SlotBoundary implements SlotStream.Listener {
 
     private static final int BATCH = 10_000;
-
-    /** The messages include the payloads. */
-    private static final int FETCH_SIZE = 50;
+    private static final Duration LIMIT = Duration.ofHours(1);
 
     private static final String CREATE = """
             DROP TABLE IF EXISTS pg_temp.slot_insert;
             CREATE TEMPORARY TABLE slot_insert (target int, id text, xact xid)""";
 
-    /** The slot's Relation messages, and its inserts that the snapshot saw. Peeking leaves the slot where it is. */
-    private static final String PEEK = """
-            SELECT xid::text, data FROM pg_logical_slot_peek_binary_changes(?, NULL, NULL, 'proto_version', '1', 'publication_names', quote_ident(?))
-            WHERE get_byte(data, 0) = ascii('R')
-                OR get_byte(data, 0) = ascii('I') AND pg_visible_in_snapshot(%s::text::xid8, ?::pg_snapshot)""".formatted(Transactions.full("xid"));
-
+    /** Keeps the inserts that the snapshot saw. */
     private static final String INSERT = """
             INSERT INTO slot_insert SELECT ?, (SELECT %s FROM (SELECT decoded.raw::%s AS %s) AS event), xact
-            FROM unnest(?::text[], ?::text[]::xid[]) AS decoded (raw, xact)""";
+            FROM unnest(?::text[], ?::text[]::xid[]) AS decoded (raw, xact)
+            WHERE pg_visible_in_snapshot(%s::text::xid8, ?::pg_snapshot)""";
 
     /**
      * Removes one row for each insert, because the rows of a partitioned outbox can share an id. The slot does not name the
@@ -88,46 +77,41 @@ public final class SlotBoundary {
     }
 
     /** Commits that transaction, and in a new one removes the slot's rows from those that it has selected. */
-    public void removeRowsOfSlot(ReplayQueue rows, String slot, String publication) throws SQLException {
+    public void removeRowsOfSlot(ReplayQueue rows, DatabaseAddress address, String slot, String publication)
+            throws SQLException {
         // Only flushed WAL is decoded. This commit writes to the catalog, so it flushes any asynchronous commit that
         // the snapshot saw.
         Sql.execute(connection, "SET LOCAL synchronous_commit = local; " + CREATE);
         connection.commit();
-        readSlot(slot, publication);
+        Lsn end = Lsn.parse(Sql.text(connection, "SELECT pg_current_wal_flush_lsn()::text"));
+        try (SlotStream stream = SlotStream.open(address, connection, slot, publication)) {
+            stream.readTo(end, LIMIT, this);
+        }
+        flush();
         Sql.execute(connection, "ANALYZE slot_insert; " + REMOVE.formatted(rows.table()));
     }
 
-    private void readSlot(String slot, String publication) throws SQLException {
-        Map<Integer, Relation> relations = new HashMap<>();
-        try (PreparedStatement query = connection.prepareStatement(PEEK)) {
-            Jdbc.bind(query, new Object[] {slot, publication, snapshot});
-            query.setFetchSize(FETCH_SIZE);
-            try (ResultSet row = query.executeQuery()) {
-                while (row.next()) {
-                    ReplicationMessage message = ReplicationMessage.ofDecoded(row.getBytes("data"));
-                    if (message.kind() == ReplicationMessage.Kind.RELATION) {
-                        relations.put(message.relationId(), message.relation());
-                    } else {
-                        add(message, Objects.requireNonNull(relations.get(message.relationId())), row.getString("xid"));
-                    }
-                }
-            }
-        }
-        flush();
+    @Override
+    public Optional<String> idColumn(TableName table) {
+        return tables.stream()
+                .filter(outbox -> outbox.id().equals(table))
+                .map(outbox -> outbox.column(ColumnRole.ID).name())
+                .findFirst();
     }
 
-    private void add(ReplicationMessage insert, Relation relation, String transaction) throws SQLException {
-        for (MappedTable table : tables) {
-            if (table.id().equals(new TableName(relation.schema(), relation.table()))) {
-                ByteBuffer id = insert.insertedRow(relation)
-                        .get(table.column(ColumnRole.ID).name());
-                if (id == null) {
-                    throw new SQLException(
-                            "the publication omits the event id of " + table.name() + ". Run outboxctl doctor.");
-                }
-                batch.add(new Insert(table.id(), UTF_8.decode(id).toString(), transaction));
-            }
+    @Override
+    public void changed(SlotStream.Change change, long transaction) throws SQLException {
+        TableName table = change.table();
+        if (change.kind() != ReplicationMessage.Kind.INSERT
+                || table == null
+                || idColumn(table).isEmpty()) {
+            return;
         }
+        if (change.text() == null) {
+            throw new SQLException(
+                    "the publication omits the event id of " + table.unquoted() + ". Run outboxctl doctor.");
+        }
+        batch.add(new Insert(table, change.text(), Long.toString(transaction)));
         if (batch.size() >= BATCH) {
             flush();
         }
@@ -142,10 +126,11 @@ public final class SlotBoundary {
             String type = table.column(ColumnRole.ID).type().equals("bytea") ? "bytea" : "text";
             Sql.execute(
                     connection,
-                    INSERT.formatted(table.idText(), type, table.sql(ColumnRole.ID)),
+                    INSERT.formatted(table.idText(), type, table.sql(ColumnRole.ID), Transactions.full("xact")),
                     tables.indexOf(table),
                     inserts.stream().map(Insert::id).toArray(String[]::new),
-                    inserts.stream().map(Insert::transaction).toArray(String[]::new));
+                    inserts.stream().map(Insert::transaction).toArray(String[]::new),
+                    snapshot);
         }
         batch.clear();
     }

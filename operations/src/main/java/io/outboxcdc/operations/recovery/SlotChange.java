@@ -66,7 +66,7 @@ public record SlotChange(
             throws SQLException {
         SlotContext found = database().read(reader);
         SlotOperation operation = request.apply(found);
-        Loss loss = new LossEstimator(connection, slot).of(found, operation);
+        Loss loss = new LossEstimator(connection, address, slot).of(found, operation);
         boolean dropsLostSlot = operation instanceof SlotOperation.Drop
                 && found.slot().filter(ReplicationSlot::lost).isPresent();
         if (operation instanceof SlotOperation.Recreate || (loss.bytes() > 0 && !dropsLostSlot)) {

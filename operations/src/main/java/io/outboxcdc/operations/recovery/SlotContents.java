@@ -5,20 +5,20 @@ import io.outboxcdc.operations.recovery.selection.MissingEvents;
 import io.outboxcdc.operations.recovery.selection.SlotRows;
 import io.outboxcdc.operations.replay.ReplayQueue;
 import io.outboxcdc.operations.slot.OtherChanges;
+import io.outboxcdc.operations.slot.SlotStream;
+import io.outboxcdc.operations.slot.SlotStream.Change;
 import io.outboxcdc.pipeline.model.ColumnRole;
 import io.outboxcdc.pipeline.postgres.Sql;
 import io.outboxcdc.sql.TableName;
 import io.outboxcdc.sql.internal.task.Lsn;
+import io.outboxcdc.sql.internal.task.ReplicationMessage.Kind;
 
-import java.nio.ByteBuffer;
 import java.sql.Connection;
 import java.sql.SQLException;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
-
-import static java.nio.charset.StandardCharsets.UTF_8;
 
 /** Reads what a slot holds: rows of the outboxes, and other changes that the connector would publish. */
 final class SlotContents implements SlotStream.Listener {
@@ -27,9 +27,12 @@ final class SlotContents implements SlotStream.Listener {
     private final SlotRows rows;
     private final Optional<OtherChanges> others;
     private final Map<TableName, Optional<MappedTable>> outboxes = new HashMap<>();
+    private final boolean marksWithMessage;
     private boolean otherChanges;
 
-    SlotContents(MissingEvents missing) throws SQLException {
+    /** @param marksWithMessage see {@link SlotStream#readToMessage} */
+    SlotContents(MissingEvents missing, boolean marksWithMessage) throws SQLException {
+        this.marksWithMessage = marksWithMessage;
         this.connection = missing.scope().connection();
         this.tables = missing.scope().tables();
         this.rows = missing.slotRows();
@@ -39,7 +42,7 @@ final class SlotContents implements SlotStream.Listener {
     /** Queues the rows that were committed since the last call, and returns the position reached. */
     Lsn queueNext(SlotStream stream, ReplayQueue queue) throws SQLException {
         rows.clear();
-        Lsn position = stream.readToEnd(this);
+        Lsn position = marksWithMessage ? stream.readToMessage(this) : stream.readToEnd(this);
         rows.addTo(queue);
         return position;
     }
@@ -59,25 +62,22 @@ final class SlotContents implements SlotStream.Listener {
     }
 
     @Override
-    public void inserted(TableName table, Map<String, ByteBuffer> row, long transaction) throws SQLException {
-        Optional<MappedTable> outbox = outboxOf(table);
-        ByteBuffer id =
-                outbox.map(each -> row.get(each.column(ColumnRole.ID).name())).orElse(null);
-        if (id == null) {
-            otherChanges |= outbox.isPresent() || isCaptured(table);
-            return;
+    public Optional<String> idColumn(TableName table) throws SQLException {
+        return outboxOf(table).map(outbox -> outbox.column(ColumnRole.ID).name());
+    }
+
+    @Override
+    public void changed(Change change, long transaction) throws SQLException {
+        TableName table = change.table();
+        String text = change.text();
+        if (table == null) {
+            otherChanges |= text != null
+                    && others.filter(each -> each.capturesMessage(text)).isPresent();
+        } else if (text != null) {
+            rows.add(outboxOf(table).orElseThrow(), text, transaction);
+        } else {
+            otherChanges |= outboxOf(table).isPresent() ? change.kind() == Kind.INSERT : isCaptured(table);
         }
-        rows.add(outbox.orElseThrow(), UTF_8.decode(id).toString(), transaction);
-    }
-
-    @Override
-    public void updatedOrDeleted(TableName table) throws SQLException {
-        otherChanges |= outboxOf(table).isEmpty() && isCaptured(table);
-    }
-
-    @Override
-    public void message(String prefix) {
-        otherChanges |= others.filter(each -> each.capturesMessage(prefix)).isPresent();
     }
 
     private boolean isCaptured(TableName table) {

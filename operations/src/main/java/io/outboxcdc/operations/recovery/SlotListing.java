@@ -8,6 +8,7 @@ import io.outboxcdc.operations.recovery.selection.SelectionScope;
 import io.outboxcdc.operations.replay.ReplayQueue;
 import io.outboxcdc.operations.slot.NewSlot;
 import io.outboxcdc.pipeline.operation.ProgressLog;
+import io.outboxcdc.pipeline.postgres.DatabaseAddress;
 import io.outboxcdc.sql.internal.task.ListPosition;
 import io.outboxcdc.sql.internal.task.SqlTransactions;
 
@@ -57,7 +58,8 @@ record SlotListing(MissingEvents missing, ProgressLog progress) {
     }
 
     /** Appends the events that were committed between the comparison and the start of the new slot. */
-    Completed complete(Draft draft, NewSlot slot, Consumer<String> steps) throws SQLException, InterruptedException {
+    Completed complete(Draft draft, NewSlot slot, DatabaseAddress address, Consumer<String> steps)
+            throws SQLException, InterruptedException {
         SelectionScope scope = missing.scope();
         try {
             // This turns auto-commit off.
@@ -66,7 +68,7 @@ record SlotListing(MissingEvents missing, ProgressLog progress) {
             // Of the new rows, keep those that neither the list nor the slot has.
             ReplayQueue newRows = missing.readNewRows();
             draft.list().removeListedFrom(newRows, draft.planned().rows());
-            boundary.removeRowsOfSlot(newRows, scope.slot(), draft.publication());
+            boundary.removeRowsOfSlot(newRows, address, scope.slot(), draft.publication());
             Selected added = missing.selectNew(newRows);
             append(draft.list(), added);
             ListPosition start = draft.list().complete(slot.start());

@@ -148,7 +148,7 @@ public final class SlotRecovery {
             database.log(new SlotOperation.Recreate(Optional.empty()), now, loss);
             created = database.recreate(replication, now, loss);
             progress.accept("Completing the list with the events that precede the new slot.");
-            list = listing.complete(draft, created, progress);
+            list = listing.complete(draft, created, planner.target().address(), progress);
         } catch (SQLException e) {
             throw SlotChange.incomplete(slot, e, () -> Optional.of(connector.read()));
         }

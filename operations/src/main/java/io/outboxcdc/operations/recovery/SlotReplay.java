@@ -13,6 +13,7 @@ import io.outboxcdc.operations.replay.RowOrigins;
 import io.outboxcdc.operations.replay.SideEffects;
 import io.outboxcdc.operations.replay.WalEstimate;
 import io.outboxcdc.operations.slot.RecoverySession;
+import io.outboxcdc.operations.slot.SlotStream;
 import io.outboxcdc.pipeline.Words;
 import io.outboxcdc.pipeline.postgres.AdvisoryLock;
 import io.outboxcdc.pipeline.postgres.DatabaseAddress;
@@ -171,10 +172,9 @@ public final class SlotReplay {
     private Result reinsert(String publication, DatabaseAddress address, Consumer<String> progress)
             throws SQLException {
         Duration timeout = Duration.ofMillis(connection.getNetworkTimeout());
-        boolean usesStockConnector = !scope.outbox().pipeline().usesOutboxConnector();
         Result result;
         try (Connection control = RecoverySession.open(address, CONTROL_TIMEOUT);
-                SlotStream stream = SlotStream.open(address, control, slot, publication, usesStockConnector)) {
+                SlotStream stream = SlotStream.open(address, control, slot, publication)) {
             // A large backlog can take arbitrarily long. The watchdog thread of WritePause detects a hung server.
             RecoverySession.setTimeout(connection, Duration.ZERO);
             SqlTransactions.begin(connection);

@@ -34,36 +34,16 @@ public record WalPressure(
     /** A slot or process that retains WAL. A {@code sibling} is another stalled outbox slot, which can be dropped next. */
     public record Holder(String description, long retainedBytes, boolean sibling) {}
 
-    public enum Step {
-        NONE,
-        /** Check the slot now, because reading it takes time. */
-        PREPARE,
-        DROP,
-        /** The disk is about to fill, but a drop is not the remedy. */
-        KEEP
-    }
-
-    /** Only {@link Step#KEEP} has a reason. */
-    public record Decision(Step step, String reason) {}
-
-    /** Whether the slot retains enough WAL for {@link #decide} to have anything to do. */
+    /** Whether the slot retains enough WAL for a drop to be considered. */
     public boolean isHigh() {
         return !limited && retainedBytes >= worthFreeing();
     }
 
-    public Decision decide(Duration checkpointTimeout) {
-        if (!isHigh()) {
-            return new Decision(Step.NONE, "");
-        }
-        Optional<String> objection = objection();
-        if (!isDue(checkpointTimeout)) {
-            return new Decision(objection.isEmpty() ? Step.PREPARE : Step.NONE, "");
-        }
-        return new Decision(objection.isEmpty() ? Step.DROP : Step.KEEP, objection.orElse(""));
-    }
-
     /** Only a checkpoint removes WAL, and one may have just begun. The last fifth is a reserve for a burst that no forecast sees. */
-    private boolean isDue(Duration checkpointTimeout) {
+    public boolean isDue(Duration checkpointTimeout) {
+        if (!isHigh()) {
+            return false;
+        }
         if (room.isEmpty()) {
             return retainedBytes >= ASSUMED_ROOM;
         }
@@ -73,7 +53,8 @@ public record WalPressure(
                 || secondsToFullDisk.orElse(Double.POSITIVE_INFINITY) <= seconds;
     }
 
-    private Optional<String> objection() {
+    /** Why a drop is not the remedy, even if the disk is about to fill. */
+    public Optional<String> objection() {
         if (delivers) {
             return Optional.of("its connector is delivering");
         }

@@ -1,5 +1,6 @@
 package io.outboxcdc.operations.recovery;
 
+import io.outboxcdc.operations.slot.SlotStream;
 import io.outboxcdc.pipeline.postgres.Sql;
 
 import java.sql.Connection;

@@ -73,6 +73,8 @@ record RowMover(Connection connection, List<EventTable> sources, List<RowWriter>
 
     void move(LongConsumer progress) throws SQLException {
         boolean inOrder = !isOrderedByTime(ReplayQueue.TABLE);
+        // The rows return, so the outbox must not record a deletion.
+        Sql.execute(connection, "SET LOCAL outbox_script.own_deletion = on");
         for (EventTable source : sources) {
             delete(source.name(), inOrder);
         }

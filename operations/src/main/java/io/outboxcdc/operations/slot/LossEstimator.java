@@ -1,62 +1,35 @@
 package io.outboxcdc.operations.slot;
 
 import io.outboxcdc.pipeline.connect.reader.ConnectorFacts;
-import io.outboxcdc.pipeline.postgres.Sql;
+import io.outboxcdc.pipeline.postgres.DatabaseAddress;
 import io.outboxcdc.pipeline.postgres.SqlErrors;
 import io.outboxcdc.pipeline.postgres.catalog.ReplicationSlot;
 import io.outboxcdc.sql.internal.task.ConnectorOffset;
-import io.outboxcdc.sql.internal.task.Jdbc.RowMapper;
 import io.outboxcdc.sql.internal.task.Lsn;
+import io.outboxcdc.sql.internal.task.ReplicationMessage.Commit;
+import io.outboxcdc.sql.internal.task.ReplicationMessage.Kind;
 
 import java.sql.Connection;
 import java.sql.SQLException;
+import java.sql.SQLTimeoutException;
+import java.time.Duration;
 import java.time.Instant;
-import java.time.OffsetDateTime;
-import java.time.ZoneOffset;
 import java.util.Optional;
 import java.util.Set;
+import java.util.function.Predicate;
 
-/**
- * Counts the events that an operation would skip, by decoding the slot without advancing it. The number of changes is limited,
- * because the server spools them to temporary files. The connection is in auto-commit mode.
- */
-public record LossEstimator(Connection connection, String name) {
-
+/** Counts the events that an operation would skip, by decoding the slot without advancing it. */
+public record LossEstimator(Connection connection, DatabaseAddress address, String name) {
     private static final int MAX_CHANGES = 100_000;
-    private static final String TIMEOUT = "60s";
+    private static final Duration TIMEOUT = Duration.ofSeconds(60);
+
+    /** For clock adjustments. */
+    private static final Duration MARGIN = Duration.ofSeconds(10);
+
     /** The SQLSTATEs of permanent errors: a missing publication, text that cannot be converted, and a missing WAL file. */
     private static final Set<String> PERMANENT = Set.of("42704", "22021", "22P05", "58P01");
 
-    private static final String QUERY_CANCELED = "57014";
     private static final String CONNECTION_EXCEPTION = "08";
-
-    /** Whether a Commit message is later than the parameter, with a margin for clock adjustments. */
-    private static final String COMMITTED_AFTER = """
-            timestamptz '2000-01-01 00:00+00'
-                + ('x' || encode(substring(data FROM 19 FOR 8), 'hex'))::bit(64)::bigint * interval '1 microsecond'
-                > ?::timestamptz + interval '10 seconds'
-            """;
-
-    private static final String LATE_COMMITS = """
-            SELECT count(*) FROM pg_logical_slot_peek_binary_changes(?, ?::pg_lsn, 100000, 'proto_version', '1',
-                'publication_names', quote_ident(?))
-            WHERE get_byte(data, 0) = ascii('C') AND\s""" + COMMITTED_AFTER;
-
-    /**
-     * An event is an insert, or a message with the router's prefix. A transaction counts if it ends after the offset, or committed
-     * after the offset was stored, as after a restore. See "Logical Replication Message Formats" in PostgreSQL's manual.
-     */
-    private static final String COUNT = """
-            WITH changes AS MATERIALIZED (
-                SELECT lsn, xid, data, get_byte(data, 0) AS kind
-                FROM pg_logical_slot_peek_binary_changes(?, ?::pg_lsn, ?, 'proto_version', '1', 'publication_names',
-                    quote_ident(?), 'messages', 'true')),
-            undelivered AS (SELECT xid FROM changes WHERE kind = ascii('C') AND (lsn > ?::pg_lsn OR %s))
-            SELECT count(*) AS events, (SELECT count(*) FROM changes) AS changes
-            FROM changes JOIN undelivered USING (xid)
-            WHERE kind = ascii('I') OR kind = ascii('M') AND ? <> ''
-                AND substring(data FROM 11 FOR octet_length(convert_to(?, 'UTF8')) + 1) = convert_to(?, 'UTF8') || '\\000'::bytea
-            """.formatted(COMMITTED_AFTER);
 
     /** The loss when a slot is recreated without a replay. */
     private static final Loss DURING_RECREATION =
@@ -85,25 +58,21 @@ public record LossEstimator(Connection connection, String name) {
      * Counts the transactions before an offset that were committed after it was stored, as happens after a restore or when the offset
      * was moved forward.
      */
-    public long lateCommits(String publication, Lsn offset, Instant stored) throws SQLException {
-        Sql.execute(connection, "SET statement_timeout = '20s'");
-        try {
-            return Sql.number(
-                    connection, LATE_COMMITS, name, offset.toString(), publication, stored.atOffset(ZoneOffset.UTC));
-        } finally {
-            Sql.execute(connection, "RESET statement_timeout");
-        }
+    public long lateCommits(SlotContext context, String publication, Lsn offset, Instant stored) throws SQLException {
+        Tally tally = new Tally(offset, "", commit -> commit.time().isAfter(stored.plus(MARGIN)));
+        return read(context, publication, Duration.ofSeconds(20), tally).transactions;
     }
 
     /** Whether decoding the first changes of an idle slot fails in a way that no retry can fix. */
     public boolean isUndecodable(SlotContext context) throws SQLException {
         try {
-            Sql.execute(
-                    connection,
-                    "SELECT count(*) FROM pg_logical_slot_peek_binary_changes(?, NULL, " + MAX_CHANGES
-                            + ", 'proto_version', '1', 'publication_names', quote_ident(?))",
-                    name,
-                    context.publication().orElseThrow());
+            read(
+                    context,
+                    context.publication().orElseThrow(),
+                    TIMEOUT,
+                    new Tally(context.server().end(), "", _ -> false));
+            return false;
+        } catch (SQLTimeoutException e) {
             return false;
         } catch (SQLException e) {
             if (PERMANENT.contains(String.valueOf(e.getSQLState()))) {
@@ -149,36 +118,29 @@ public record LossEstimator(Connection connection, String name) {
                         .flatMap(router -> router.messagePrefix().stream())
                         .findFirst())
                 .orElse("");
-        OffsetDateTime stored = context.connector()
-                .flatMap(ConnectorFacts::knownOffset)
-                .flatMap(ConnectorOffset::time)
-                .map(time -> time.atOffset(ZoneOffset.UTC))
-                .orElse(OffsetDateTime.MAX);
-        Sql.execute(connection, "SET statement_timeout = '" + TIMEOUT + "'");
+        Optional<Instant> stored =
+                context.connector().flatMap(ConnectorFacts::knownOffset).flatMap(ConnectorOffset::time);
+        // After a restore, a transaction before the offset can have committed after the offset was stored.
+        Tally tally = new Tally(
+                end,
+                prefix,
+                commit -> commit.end().isAfter(from)
+                        || stored.filter(time -> commit.time().isAfter(time.plus(MARGIN)))
+                                .isPresent());
         try {
-            RowMapper<Loss.Count> count =
-                    row -> new Loss.Count(row.getLong("events"), row.getLong("changes") >= MAX_CHANGES);
-            return new Loss(
-                    bytes,
-                    Sql.first(
-                            connection,
-                            COUNT,
-                            count,
-                            name,
-                            end.toString(),
-                            MAX_CHANGES,
-                            publication,
-                            from.toString(),
-                            stored,
-                            prefix,
-                            prefix,
-                            prefix),
-                    "");
+            read(context, publication, TIMEOUT, tally);
+            return new Loss(bytes, Optional.of(new Loss.Count(tally.events, tally.changes >= MAX_CHANGES)), "");
         } catch (SQLException e) {
             return new Loss(bytes, Optional.empty(), whyUncounted(e));
-        } finally {
-            Sql.execute(connection, "RESET statement_timeout");
         }
+    }
+
+    private Tally read(SlotContext context, String publication, Duration limit, Tally tally) throws SQLException {
+        Lsn flushed = context.server().end();
+        try (SlotStream stream = SlotStream.open(address, connection, name, publication)) {
+            stream.readTo(tally.end.isAfter(flushed) ? flushed : tally.end, limit, tally);
+        }
+        return tally;
     }
 
     /** An undecodable slot, as after recreating a publication before PostgreSQL 18, must not prevent the operation. */
@@ -187,8 +149,44 @@ public record LossEstimator(Connection connection, String name) {
         if (state.startsWith(CONNECTION_EXCEPTION) || SqlErrors.lacksPrivilege(failure)) {
             throw failure;
         }
-        return state.equals(QUERY_CANCELED)
-                ? "reading it took longer than " + TIMEOUT
+        return failure instanceof SQLTimeoutException
+                ? SqlErrors.firstLine(failure)
                 : "the server cannot decode it: " + SqlErrors.firstLine(failure);
+    }
+
+    /** Counts the selected transactions that commit before a position, and their inserts and messages with the router's prefix. */
+    private static final class Tally implements SlotStream.Listener {
+        private final Lsn end;
+        private final String prefix;
+        private final Predicate<Commit> selected;
+        private long uncommitted;
+        private long changes;
+        private long transactions;
+        private long events;
+
+        Tally(Lsn end, String prefix, Predicate<Commit> selected) {
+            this.end = end;
+            this.prefix = prefix;
+            this.selected = selected;
+        }
+
+        @Override
+        public void changed(SlotStream.Change change, long transaction) {
+            changes++;
+            if (change.kind() == Kind.INSERT
+                    || (transaction != 0 && !prefix.isEmpty() && prefix.equals(change.text()))) {
+                uncommitted++;
+            }
+        }
+
+        @Override
+        public boolean committed(Commit commit) {
+            if (end.isAfter(commit.start()) && selected.test(commit)) {
+                transactions++;
+                events += uncommitted;
+            }
+            uncommitted = 0;
+            return changes < MAX_CHANGES;
+        }
     }
 }

@@ -140,6 +140,7 @@ class OffsetReviewTest {
                                         false,
                                         0,
                                         false,
+                                        false,
                                         Optional.empty()),
                                 false)));
         Optional<ReplicationSlot> found = Optional.ofNullable(slot)

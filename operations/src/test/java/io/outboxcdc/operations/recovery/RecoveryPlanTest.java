@@ -37,7 +37,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 class RecoveryPlanTest {
     private static final Duration PAUSE = Duration.ofSeconds(10);
     private static final RecoveryFacts LOST =
-            new RecoveryFacts(SlotStatus.GONE, OffsetStatus.GAP, ConnectorStatus.FAILED, false, Optional.empty());
+            facts(SlotStatus.GONE, OffsetStatus.GAP, ConnectorStatus.FAILED, false, Optional.empty());
 
     @ParameterizedTest
     @CsvSource(textBlock = """
@@ -72,7 +72,7 @@ class RecoveryPlanTest {
             Action action,
             boolean byHand,
             boolean unattended) {
-        RecoveryFacts facts = new RecoveryFacts(slot, offset, connector, pending, Optional.empty());
+        RecoveryFacts facts = facts(slot, offset, connector, pending, Optional.empty());
 
         assertThat(RecoveryPlan.of(facts, options(false, false)).action()).isEqualTo(action);
         assertThat(RecoveryPlan.of(facts, options(false, false)).refusals().isEmpty())
@@ -93,7 +93,7 @@ class RecoveryPlanTest {
             String code, String token, boolean contradicted) {
         for (String wording :
                 List.of("Failed.", "See docs/how-to/recover-and-fail-over.md#recover-from-kafka-data-loss.")) {
-            RecoveryFacts facts = new RecoveryFacts(
+            RecoveryFacts facts = facts(
                     SlotStatus.IDLE,
                     OffsetStatus.GAP,
                     ConnectorStatus.FAILED,
@@ -112,8 +112,7 @@ class RecoveryPlanTest {
     void onlyAnOperatorMayCreateASlotWhoseNameTheTaskRefused() {
         Optional<TaskFailure> failure =
                 TaskFailure.of("org.apache.kafka.common.config.ConfigException: There is no outbx.");
-        RecoveryFacts facts =
-                new RecoveryFacts(SlotStatus.GONE, OffsetStatus.GAP, ConnectorStatus.FAILED, false, failure);
+        RecoveryFacts facts = facts(SlotStatus.GONE, OffsetStatus.GAP, ConnectorStatus.FAILED, false, failure);
 
         assertThat(RecoveryPlan.of(facts, options(false, true)).refusals())
                 .singleElement()
@@ -164,7 +163,8 @@ class RecoveryPlanTest {
                         true,
                         List.of(),
                         Optional.of(new SlotRegistration(
-                                new SlotRow("outbox", 100, Instant.EPOCH, false, 0, false, Optional.empty()), false))),
+                                new SlotRow("outbox", 100, Instant.EPOCH, false, 0, false, false, Optional.empty()),
+                                false))),
                 Optional.of(new ReplicationSlot(
                         "pgoutput",
                         "shop",
@@ -293,8 +293,7 @@ class RecoveryPlanTest {
     })
     void removedRecordsCountAsDeliveredOnlyIfNoGapCanHaveBeenPassed(
             OffsetStatus offset, boolean taskStopsAtGaps, boolean mayHavePassedGap, boolean contiguous) {
-        RecoveryFacts facts =
-                new RecoveryFacts(SlotStatus.GONE, offset, ConnectorStatus.FAILED, true, Optional.empty());
+        RecoveryFacts facts = facts(SlotStatus.GONE, offset, ConnectorStatus.FAILED, true, Optional.empty());
 
         assertThat(facts.deliveryWasContiguous(taskStopsAtGaps, mayHavePassedGap))
                 .isEqualTo(contiguous);
@@ -302,5 +301,14 @@ class RecoveryPlanTest {
 
     private static RecoveryOptions options(boolean acceptLoss, boolean unattended) {
         return new RecoveryOptions(Optional.empty(), acceptLoss, Optional.empty(), PAUSE, unattended, false);
+    }
+
+    private static RecoveryFacts facts(
+            SlotStatus slot,
+            OffsetStatus offset,
+            ConnectorStatus connector,
+            boolean pending,
+            Optional<TaskFailure> failure) {
+        return new RecoveryFacts(slot, offset, connector, pending, false, failure, Optional.empty());
     }
 }

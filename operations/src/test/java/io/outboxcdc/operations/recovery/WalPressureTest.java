@@ -1,7 +1,6 @@
 package io.outboxcdc.operations.recovery;
 
 import io.outboxcdc.operations.recovery.WalPressure.Holder;
-import io.outboxcdc.operations.recovery.WalPressure.Step;
 import org.jspecify.annotations.Nullable;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
@@ -23,13 +22,13 @@ class WalPressureTest {
             a short stall                           |    1 |     0 |  100 |         |          | NONE
             a restart during a burst                |   10 |     0 |  100 |      60 |          | NONE
             data fills the disk                     |    1 |     0 |    5 |      60 |          | NONE
-            a quarter of the room                   |   25 |     0 |  100 |         |          | PREPARE
-            more than two checkpoints are left      |   50 |     0 |  100 |     661 |          | PREPARE
+            a quarter of the room                   |   25 |     0 |  100 |         |          | NONE
+            more than two checkpoints are left      |   50 |     0 |  100 |     661 |          | NONE
             two checkpoints are left                |   50 |     0 |  100 |     660 |          | DROP
-            the reserve is untouched                |   79 |     0 |  100 |   86400 |          | PREPARE
+            the reserve is untouched                |   79 |     0 |  100 |   86400 |          | NONE
             the reserve is reached slowly           |   80 |     0 |  100 |   86400 |          | DROP
             the reserve is reached with no forecast |   80 |     0 |  100 |         |          | DROP
-            an unknown disk below the page          |   49 |     0 |      |         |          | PREPARE
+            an unknown disk below the page          |   49 |     0 |      |         |          | NONE
             an unknown disk at the page             |   50 |     0 |      |         |          | DROP
             the server has a limit that fits        |   90 |     0 |  100 |      60 | limited  | NONE
             the connector catches up in time        |   50 |     0 |  100 |         | delivers | NONE
@@ -49,7 +48,7 @@ class WalPressureTest {
             @Nullable Long room,
             @Nullable Double seconds,
             @Nullable String flag,
-            Step step) {
+            String step) {
         WalPressure pressure = new WalPressure(
                 ours * GB,
                 List.of(new Holder("slot other", other * GB, "sibling".equals(flag))),
@@ -58,9 +57,8 @@ class WalPressureTest {
                 "limited".equals(flag),
                 "delivers".equals(flag));
 
-        WalPressure.Decision decision = pressure.decide(Duration.ofMinutes(5));
+        String decision = pressure.objection().isEmpty() ? "DROP" : "KEEP";
 
-        assertThat(decision.step()).isEqualTo(step);
-        assertThat(decision.reason().isEmpty()).isEqualTo(step != Step.KEEP);
+        assertThat(pressure.isDue(Duration.ofMinutes(5)) ? decision : "NONE").isEqualTo(step);
     }
 }

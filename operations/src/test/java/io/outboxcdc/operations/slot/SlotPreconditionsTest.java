@@ -85,7 +85,15 @@ class SlotPreconditionsTest {
                 mayRegister,
                 prepared,
                 Optional.of(new SlotRegistration(
-                        new SlotRow("outbox", CONFIRMED.position(), Instant.EPOCH, false, 0, false, Optional.empty()),
+                        new SlotRow(
+                                "outbox",
+                                CONFIRMED.position(),
+                                Instant.EPOCH,
+                                false,
+                                0,
+                                false,
+                                false,
+                                Optional.empty()),
                         false)));
     }
 

@@ -127,7 +127,8 @@ class PgoutputFuzzIT extends EachPostgresVersion {
                         ChronoUnit.MICROS.between(Instant.EPOCH, storedAt))))));
         try (Connection connection = database.connect()) {
             SlotContext found = new SlotDatabase(connection, "outbox").read(Optional.of(reader));
-            Loss loss = new LossEstimator(connection, "outbox").of(found, new SlotOperation.Advance(end));
+            Loss loss = new LossEstimator(connection, database.address("postgres"), "outbox")
+                    .of(found, new SlotOperation.Advance(end));
             return loss.count()
                     .orElseThrow(() -> new AssertionError(loss.uncounted()))
                     .events();

@@ -1,5 +1,7 @@
 package io.outboxcdc.it.sql.recovery;
 
+import io.outboxcdc.delivery.table.MappedTable;
+import io.outboxcdc.delivery.table.OutboxTables;
 import io.outboxcdc.it.fixture.ConnectorVariant;
 import io.outboxcdc.it.sql.fixture.EachPostgresVersion;
 import io.outboxcdc.it.sql.fixture.Events;
@@ -8,12 +10,14 @@ import io.outboxcdc.operations.recovery.DiskGuard;
 import io.outboxcdc.operations.recovery.DiskGuard.State;
 import io.outboxcdc.operations.recovery.DiskGuard.Status;
 import io.outboxcdc.operations.recovery.WalPressure;
+import io.outboxcdc.operations.replay.ReplayQueue;
 import io.outboxcdc.pipeline.model.Pipeline;
 import io.outboxcdc.pipeline.postgres.AdvisoryLock;
-import io.outboxcdc.pipeline.postgres.DatabaseAddress;
-import io.outboxcdc.service.PostgresUrl;
+import io.outboxcdc.pipeline.postgres.Sql;
+import io.outboxcdc.pipeline.postgres.slot.SlotRegistrations;
 import io.outboxcdc.sql.SqlScripts;
-import org.junit.jupiter.api.AfterEach;
+import io.outboxcdc.sql.TableName;
+import io.outboxcdc.sql.internal.task.SqlTransactions;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -22,9 +26,9 @@ import org.junit.jupiter.params.provider.ValueSource;
 
 import java.sql.Connection;
 import java.sql.SQLException;
-import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import java.util.OptionalDouble;
 import java.util.OptionalLong;
 import java.util.concurrent.ExecutionException;
@@ -42,20 +46,9 @@ class DiskGuardIT extends EachPostgresVersion {
     private static final WalPressure NEAR = pressure(50);
     private static final WalPressure DUE = pressure(90);
 
-    private static final String MANY = """
-            INSERT INTO outbox (id, aggregate_type, aggregate_id, payload)
-            SELECT gen_random_uuid(), 'Order', n, '{}' FROM generate_series(1, 11000) n""";
+    private static final String TODAY = "format('public.outbox_%s', to_char(now() AT TIME ZONE 'UTC', 'YYYYMMDD'))";
 
     private static final String WAITING = "FROM pg_stat_activity WHERE application_name = 'Outbox dropping: outbox'";
-
-    private final List<DiskGuard> guards = new ArrayList<>();
-
-    @AfterEach
-    void closeGuards() throws SQLException {
-        for (DiskGuard guard : guards) {
-            guard.close();
-        }
-    }
 
     @ParameterizedTest
     @ValueSource(strings = {"none", "day"})
@@ -72,7 +65,7 @@ class DiskGuardIT extends EachPostgresVersion {
         await().atMost(SOON).until(this::slots, List.of("neighbour")::equals);
         assertRecorded();
         assertThat(database.one("SELECT count(*) FROM outbox")).isEqualTo("2");
-        assertThat(restarted().check(CALM).state()).isEqualTo(State.DROPPED);
+        assertThat(isAnnounced()).isTrue();
     }
 
     @Test
@@ -92,29 +85,169 @@ class DiskGuardIT extends EachPostgresVersion {
     }
 
     @ParameterizedTest
-    @ValueSource(booleans = {false, true})
-    void aRowThatWasDeletedBeforeDeliveryKeepsTheSlot(boolean afterFirstReading) throws Exception {
-        install();
-        database.run(MANY, Events.INSERT);
+    @CsvSource(delimiter = '|', quoteCharacter = '"', textBlock = """
+            none | DELETE FROM outbox
+            none | SET ROLE outbox_owner; DELETE FROM outbox; RESET ROLE
+            none | SET session_replication_role = replica; DELETE FROM outbox; RESET session_replication_role
+            none | TRUNCATE outbox
+            none | UPDATE outbox SET payload = '[]'
+            none | ALTER TABLE outbox DISABLE TRIGGER ALL
+            none | ALTER TABLE outbox DISABLE TRIGGER ALL; DELETE FROM outbox; ALTER TABLE outbox ENABLE TRIGGER ALL
+            none | ALTER TABLE outbox DISABLE TRIGGER outbox_on_delete; DELETE FROM outbox; ALTER TABLE outbox ENABLE ALWAYS TRIGGER outbox_on_delete
+            none | DROP TRIGGER outbox_on_delete ON outbox
+            none | DROP SEQUENCE outbox_deleted_lsn; DELETE FROM outbox; CREATE SEQUENCE outbox_deleted_lsn; ALTER SEQUENCE outbox_deleted_lsn OWNER TO outbox_owner
+            day  | DELETE FROM outbox
+            day  | DELETE FROM $today
+            day  | TRUNCATE outbox
+            day  | TRUNCATE $today
+            day  | DROP TABLE $today
+            day  | ALTER TABLE outbox DETACH PARTITION $today
+            """)
+    void aRowThatMayBeGoneKeepsTheSlotUntilItIsDelivered(String partitions, String deletion) throws Exception {
+        install(SqlScripts.bundled().with("outbox.partition_by", partitions), Map.of());
+        database.run(Events.INSERT);
         DiskGuard guard = restarted();
-        if (afterFirstReading) {
-            assertThat(guard.check(NEAR)).isEqualTo(Status.READY);
-        }
-        database.run("DELETE FROM outbox WHERE event_type = 'OrderPlaced'");
+        assertThat(guard.check(NEAR)).isEqualTo(Status.READY);
+        database.run(deletion.replace("$today", database.one("SELECT " + TODAY)));
 
-        assertKept(guard.check(DUE), "1 event deleted");
+        assertKept(guard.check(DUE), "rows of public.outbox");
+        assertKept(restarted().check(DUE), "rows of public.outbox");
+
+        deliver();
+        database.run("SELECT pg_logical_emit_message(true, 'noise', repeat('x', 100))");
+        assertThat(restarted().check(DUE).state()).isEqualTo(State.DROPPED);
     }
 
     @Test
-    void aRowThatWasDeletedAfterDeliveryDoesNot() throws Exception {
+    void aDeletionThatCommitsLateKeepsTheSlot() throws Exception {
         install();
         database.run(Events.INSERT);
-        DiskGuard guard = restarted();
-        guard.check(NEAR);
-        database.run("SELECT pg_replication_slot_advance('outbox', pg_current_wal_lsn())", "DELETE FROM outbox");
-        database.run(Events.INSERT);
+        try (Connection job = database.connect()) {
+            Sql.execute(job, "BEGIN; SAVEPOINT first; DELETE FROM outbox; RELEASE first");
+            deliver();
+            assertThat(restarted().check(CALM).state()).isEqualTo(State.UNABLE);
+            database.run(Events.INSERT);
+            Sql.execute(job, "DELETE FROM outbox; COMMIT");
+        }
 
-        assertThat(guard.check(DUE).state()).isEqualTo(State.DROPPED);
+        assertKept(restarted().check(DUE), "were deleted");
+    }
+
+    /** Its next event would exist nowhere. */
+    @Test
+    void aWriterThatDeletesItsOwnRowsKeepsTheSlotWhileItIsQuiet() throws Exception {
+        install();
+        database.run("BEGIN; " + Events.INSERT + "; DELETE FROM outbox; COMMIT");
+        deliver();
+        database.run("SELECT pg_logical_emit_message(true, 'noise', repeat('x', 100))");
+
+        assertKept(restarted().check(DUE), "in the transaction that inserted them");
+    }
+
+    @ParameterizedTest
+    @ValueSource(
+            strings = {
+                "CREATE ROLE purger; GRANT DELETE, TRUNCATE ON outbox TO purger",
+                "DELETE FROM outbox WHERE false",
+                "UPDATE outbox SET created_at = created_at - interval '1 second', payload = payload",
+                "VACUUM FULL outbox",
+                "ALTER DATABASE $database SET default_transaction_read_only = on",
+                "SELECT pg_create_physical_replication_slot('idle_' || n, false, true) FROM generate_series("
+                        + "(SELECT count(*) + 1 FROM pg_replication_slots), current_setting('max_replication_slots')::int) AS n"
+            })
+    void whatDeletesNoEventDoesNotKeepTheSlot(String statement) throws Exception {
+        install();
+        database.run(Events.INSERT, statement.replace("$database", database.name()));
+        try {
+            assertThat(restarted().check(DUE).state()).isEqualTo(State.DROPPED);
+        } finally {
+            database.run(
+                    "ALTER DATABASE " + database.name() + " RESET ALL",
+                    "SELECT pg_drop_replication_slot(slot_name) FROM pg_replication_slots WHERE temporary");
+        }
+    }
+
+    @ParameterizedTest
+    @ValueSource(strings = {"none", "day"})
+    void retentionAndNewPartitionsDoNotKeepTheSlot(String partitions) throws Exception {
+        install(SqlScripts.bundled().with("outbox.partition_by", partitions), Map.of());
+        database.run(
+                "UPDATE outbox_upkeep SET retention = '1 hour', make_ahead = '9 days', require_audit = false",
+                "UPDATE outbox_partition SET range_from = '2020-01-01', range_to = '2020-01-02' WHERE range_to <= now()",
+                "INSERT INTO outbox (aggregate_type, aggregate_id, payload, created_at) VALUES ('Order', '7', '{}', now() - interval '1 day')");
+        database.run("SELECT outbox_detach_partition(closed) FROM outbox_close_partition() WHERE closed IS NOT NULL");
+        await().atMost(SOON).pollInSameThread().until(() -> {
+            deliver();
+            database.run("CALL outbox_maintain()");
+            return database.one("SELECT count(*) = 0 AND NOT EXISTS (SELECT FROM outbox_partition"
+                            + " WHERE sealed_at IS NOT NULL AND dropped_at IS NULL) FROM outbox")
+                    .equals("t");
+        });
+        database.run(Events.INSERT, "CALL outbox_maintain()");
+
+        assertThat(database.one("SELECT last_value = watched_lsn FROM outbox_deleted_lsn, outbox_deletion"))
+                .isEqualTo("t");
+        assertThat(restarted().check(DUE).state()).isEqualTo(State.DROPPED);
+    }
+
+    @Test
+    void defaultPrivilegesLetNoRoleHideADeletion() throws Exception {
+        database.run("CREATE ROLE anon", "ALTER DEFAULT PRIVILEGES IN SCHEMA public GRANT ALL ON SEQUENCES TO anon");
+        install();
+
+        assertThat(database.one("SELECT has_sequence_privilege('anon', 'outbox_deleted_lsn', 'UPDATE')")).isEqualTo("f");
+    }
+
+    @Test
+    void aReplayDoesNotKeepTheSlot() throws Exception {
+        install();
+        database.run(Events.INSERT);
+        database.apply(SqlScripts.migrations().only("migrations/replay.sql").with("outbox.replay_since", "2020-01-01"));
+        try (Connection connection = database.connect()) {
+            List<MappedTable> tables = OutboxTables.of(Optional.empty()).selected(connection);
+            SqlTransactions.run(connection, () -> {
+                ReplayQueue queue = ReplayQueue.withoutSaving(connection, tables);
+                queue.select(order -> "true");
+                queue.load();
+                queue.move();
+            });
+        }
+
+        assertThat(database.insertsInSlot()).isEqualTo(3);
+        assertThat(restarted().check(DUE).state()).isEqualTo(State.DROPPED);
+    }
+
+    @Test
+    void theGuardDecodesNothing() throws Exception {
+        install();
+        database.run(Events.INSERT, "ALTER ROLE outbox_recovery SET logical_decoding_work_mem = '64kB'");
+        DiskGuard guard = restarted();
+
+        assertThat(guard.check(NEAR)).isEqualTo(Status.READY);
+
+        assertThat(slots()).containsExactly("outbox");
+        assertThat(database.one("SELECT coalesce(sum(total_txns), 0) FROM pg_stat_replication_slots"))
+                .isEqualTo("0");
+    }
+
+    /** A crash can undo the rest of the drop's transaction, but not the drop. */
+    @Test
+    void theLogEntryIsCommittedBeforeTheDrop() throws Exception {
+        install();
+        database.run(Events.INSERT);
+        FutureTask<Status> drop;
+        try (Connection blocker = database.connect()) {
+            Sql.execute(blocker, "BEGIN; SELECT FROM outbox_slot FOR UPDATE");
+            drop = dropInBackground();
+            awaitRow("FROM outbox_slot_log");
+            killServices();
+            assertThatThrownBy(drop::get).isInstanceOf(ExecutionException.class);
+        }
+        assertThat(isAnnounced()).isFalse();
+
+        database.run("SELECT pg_drop_replication_slot('outbox')");
+
+        assertThat(isAnnounced()).isTrue();
     }
 
     @ParameterizedTest
@@ -135,7 +268,6 @@ class DiskGuardIT extends EachPostgresVersion {
 
     @ParameterizedTest
     @CsvSource(delimiter = '|', textBlock = """
-            CREATE ROLE purger; GRANT DELETE ON outbox TO purger | purger
             SET outbox.allow_publication_drop = on; ALTER PUBLICATION outbox DROP TABLE outbox | publication outbox
             UPDATE outbox_slot SET connector_settings = NULL     | no record
             UPDATE outbox_slot SET receipt = NULL                | has read this slot
@@ -159,17 +291,13 @@ class DiskGuardIT extends EachPostgresVersion {
     }
 
     @Test
-    void aSecondServiceLeavesTheSlotToTheFirstUntilThatIsKilled() throws Exception {
+    void twoServicesDropTheSlotOnce() throws Exception {
         install();
         database.run(Events.INSERT);
-        restarted().check(NEAR);
-        DiskGuard second = restarted();
+        FutureTask<Status> first = new FutureTask<>(() -> restarted().check(DUE));
+        new Thread(first).start();
 
-        assertThat(second.check(DUE)).isEqualTo(Status.READY);
-        assertUntouched();
-
-        killServices();
-        assertThat(second.check(DUE).state()).isEqualTo(State.DROPPED);
+        assertThat(List.of(restarted().check(DUE).state(), first.get().state())).contains(State.DROPPED);
         assertRecorded();
     }
 
@@ -234,7 +362,7 @@ class DiskGuardIT extends EachPostgresVersion {
             database.run("DELETE FROM outbox");
         }
 
-        assertKept(drop.get(), "1 event deleted");
+        assertKept(drop.get(), "were deleted");
     }
 
     private void install() throws Exception {
@@ -256,10 +384,25 @@ class DiskGuardIT extends EachPostgresVersion {
     }
 
     private DiskGuard restarted() {
-        DiskGuard guard = new DiskGuard(
-                new DatabaseAddress(PostgresUrl.parse(database.url("outbox_recovery"), Map.of())), "outbox");
-        guards.add(guard);
-        return guard;
+        return new DiskGuard(database.address("outbox_recovery"), "outbox");
+    }
+
+    /** Confirms all WAL. A slot's restart position follows only the checkpoints that it reads. */
+    private void deliver() throws SQLException {
+        for (int round = 0; round < 3; round++) {
+            database.run(
+                    "CHECKPOINT",
+                    "SELECT FROM pg_logical_slot_get_binary_changes('outbox', NULL, NULL, 'proto_version', '1', 'publication_names', 'outbox')");
+        }
+    }
+
+    /** As any monitor reads it. */
+    private boolean isAnnounced() throws SQLException {
+        try (Connection monitor = database.connect("outbox_monitor")) {
+            return SlotRegistrations.read(monitor, TableName.OUTBOX, "outbox")
+                    .orElseThrow()
+                    .wasDropped();
+        }
     }
 
     private FutureTask<Status> dropInBackground() {

@@ -293,7 +293,7 @@ class OperatorSlotIT extends EachPostgresVersion {
     private Loss lossBy(Optional<ConnectorFacts> reader, SlotOperation deed) throws SQLException {
         try (Connection connection = database.connect("outbox_cdc")) {
             SlotContext found = new SlotDatabase(connection, "outbox").read(reader);
-            return new LossEstimator(connection, "outbox").of(found, deed);
+            return new LossEstimator(connection, database.address("outbox_cdc"), "outbox").of(found, deed);
         }
     }
 

@@ -101,7 +101,7 @@ class SlotBoundaryIT extends EachPostgresVersion {
             SlotBoundary boundary = SlotBoundary.begin(connection, tables, whenWaiting);
             database.run(afterSnapshot);
             rows.select(order -> "true");
-            boundary.removeRowsOfSlot(rows, "outbox", "outbox");
+            boundary.removeRowsOfSlot(rows, database.address("postgres"), "outbox", "outbox");
             return Sql.texts(connection, "SELECT aggregate_id FROM candidate");
         }
     }

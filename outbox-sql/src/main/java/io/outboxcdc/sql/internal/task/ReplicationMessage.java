@@ -1,6 +1,8 @@
 package io.outboxcdc.sql.internal.task;
 
 import java.nio.ByteBuffer;
+import java.time.Instant;
+import java.time.temporal.ChronoUnit;
 import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.List;
@@ -9,7 +11,7 @@ import java.util.Map;
 import static java.nio.charset.StandardCharsets.UTF_8;
 
 /**
- * One message of a replication stream in version 1 of the pgoutput protocol. Check {@link #kind()}, then call the accessor for that kind.
+ * One message of a replication stream in the pgoutput protocol. Check {@link #kind()}, then call the accessor for that kind.
  * Fields are decoded on demand, so skipping a row costs nothing.
  *
  * @see <a href="https://www.postgresql.org/docs/current/protocol-logicalrep-message-formats.html">Message formats</a>
@@ -29,27 +31,34 @@ public final class ReplicationMessage {
         INSERT,
         UPDATE_OR_DELETE,
         LOGICAL_MESSAGE,
+        STREAM_START,
+        STREAM_STOP,
+        STREAM_COMMIT,
+        STREAM_ABORT,
         OTHER
     }
 
     /** {@code commitStart} is where the transaction's commit record begins, and {@code commitMicros} counts from 1970. */
     public record Transaction(long commitStart, long commitMicros, long id) {}
 
+    /** Where a commit record begins and ends, and its time. */
+    public record Commit(Lsn start, Lsn end, Instant time) {}
+
     public record Relation(String schema, String table, List<String> columns) {}
 
     public record LogicalMessage(boolean transactional, String prefix, ByteBuffer content) {}
 
     private final ByteBuffer bytes;
+    private final boolean streamed;
 
-    public ReplicationMessage(byte[] copyData) {
+    /** @param streamed whether it follows a {@code STREAM_START}, and so begins with the id of its transaction */
+    public ReplicationMessage(byte[] copyData, boolean streamed) {
         this.bytes = ByteBuffer.wrap(copyData);
+        this.streamed = streamed;
     }
 
-    /** A message that an SQL function has decoded. It has no position. */
-    public static ReplicationMessage ofDecoded(byte[] data) {
-        return new ReplicationMessage(ByteBuffer.allocate(HEADER_BYTES + data.length)
-                .put(HEADER_BYTES, data)
-                .array());
+    public ReplicationMessage(byte[] copyData) {
+        this(copyData, false);
     }
 
     /**
@@ -60,6 +69,12 @@ public final class ReplicationMessage {
     public static String startCommand(String slot, String publication, boolean logicalMessages) {
         return "START_REPLICATION SLOT %s LOGICAL 0/0 (proto_version '1', publication_names '%s'%s)"
                 .formatted(slot, publication.replace("'", "''"), logicalMessages ? ", messages 'true'" : "");
+    }
+
+    /** Like {@link #startCommand}, but the server sends a large transaction in parts, before it has ended. */
+    public static String streamCommand(String slot, String publication) {
+        return startCommand(slot, publication, true)
+                .replaceFirst("proto_version '1'", "proto_version '2', streaming 'on'");
     }
 
     public Kind kind() {
@@ -73,6 +88,10 @@ public final class ReplicationMessage {
             case 'I' -> Kind.INSERT;
             case 'U', 'D' -> Kind.UPDATE_OR_DELETE;
             case 'M' -> Kind.LOGICAL_MESSAGE;
+            case 'S' -> Kind.STREAM_START;
+            case 'E' -> Kind.STREAM_STOP;
+            case 'c' -> Kind.STREAM_COMMIT;
+            case 'A' -> Kind.STREAM_ABORT;
             default -> Kind.OTHER;
         };
     }
@@ -86,6 +105,24 @@ public final class ReplicationMessage {
         ByteBuffer data = body();
         return new Transaction(
                 data.getLong(), data.getLong() + POSTGRES_EPOCH_MICROS, Integer.toUnsignedLong(data.getInt()));
+    }
+
+    public Commit commit() {
+        ByteBuffer data = skip(body(), kind() == Kind.STREAM_COMMIT ? Integer.BYTES + 1 : 1);
+        return new Commit(
+                new Lsn(data.getLong()),
+                new Lsn(data.getLong()),
+                Instant.EPOCH.plus(data.getLong() + POSTGRES_EPOCH_MICROS, ChronoUnit.MICROS));
+    }
+
+    /** The transaction that a {@code STREAM_} message is about, or the subtransaction of a streamed change. */
+    public long streamedId() {
+        return Integer.toUnsignedLong(bytes.getInt(HEADER_BYTES + 1));
+    }
+
+    /** The subtransaction of a {@code STREAM_ABORT}, or the transaction itself. */
+    public long abortedId() {
+        return Integer.toUnsignedLong(bytes.getInt(HEADER_BYTES + 1 + Integer.BYTES));
     }
 
     /** The table that is described, or whose row has changed. */
@@ -125,7 +162,7 @@ public final class ReplicationMessage {
     }
 
     private ByteBuffer body() {
-        return bytes.duplicate().position(HEADER_BYTES + 1);
+        return bytes.duplicate().position(HEADER_BYTES + 1 + (streamed ? Integer.BYTES : 0));
     }
 
     private static ByteBuffer value(ByteBuffer data) {

@@ -14,6 +14,7 @@ import java.util.Optional;
  * @param replayPending whether events may have been skipped, which includes a slot that has moved before its recovery list was published
  * @param delivered how far some task has read the slot; 0 if none has recorded it. Only the receipt says where the events went
  * @param movedOnPurpose whether {@code outboxctl slot} has since put the slot where it is
+ * @param dropped whether a monitor has dropped the slot to save the disk, and no recovery has finished since
  */
 public record SlotRow(
         String publication,
@@ -22,7 +23,11 @@ public record SlotRow(
         boolean replayPending,
         long delivered,
         boolean movedOnPurpose,
+        boolean dropped,
         Optional<Receipt> receipt) {
+
+    /** An action in the slot's log. Not {@code drop}, which says that an operator has taken over from an interrupted recovery. */
+    public static final String EMERGENCY_DROP = "emergency drop";
 
     /** Reads the row as JSON, so that columns which older scripts lack are NULL. */
     private static final String READ = """
@@ -31,13 +36,17 @@ public record SlotRow(
                     SELECT FROM pg_replication_slots s WHERE s.slot_name = r.slot_name AND confirmed_flush_lsn > registered_lsn),
                 CASE WHEN (j ->> 'delivered_at')::timestamptz > registered_at THEN (j ->> 'delivered_lsn')::pg_lsn - '0/0' END, %s,
                 valid ->> 'connector', concat(valid ->> 'cluster'), (valid ->> 'lsn')::pg_lsn - '0/0',
-                (valid ->> 'exactly_once')::boolean, concat(valid ->> 'loss'), valid::text
+                (valid ->> 'exactly_once')::boolean, concat(valid ->> 'loss'), valid::text, %s
             FROM %s r, to_jsonb(r) j, LATERAL (SELECT %s) AS checked (valid) WHERE slot_name = ?""";
 
     private static final String MOVED_ON_PURPOSE = """
             EXISTS (SELECT FROM %s l JOIN pg_replication_slots USING (slot_name)
                 WHERE l.slot_name = r.slot_name AND logged_at > greatest(registered_at, (j ->> 'delivered_at')::timestamptz)
                     AND (action = 'recreate' OR action = 'advance' AND to_lsn >= confirmed_flush_lsn))""";
+
+    private static final String DROPPED = """
+            EXISTS (SELECT FROM %s l WHERE l.slot_name = r.slot_name AND action = '%s' AND logged_at > registered_at)
+                AND ((j ->> 'owes_events')::boolean OR r.slot_name NOT IN (SELECT slot_name FROM pg_replication_slots))""";
 
     /**
      * Empty if the slot is not registered. Table names are quoted and qualified.
@@ -47,7 +56,9 @@ public record SlotRow(
     public static Optional<SlotRow> read(Connection connection, String registry, Optional<String> log, String slot)
             throws SQLException {
         String moved = log.map(name -> MOVED_ON_PURPOSE.formatted(name)).orElse("false");
-        return Jdbc.first(connection, READ.formatted(moved, registry, Receipt.IF_VALID), SlotRow::of, slot);
+        String dropped =
+                log.map(name -> DROPPED.formatted(name, EMERGENCY_DROP)).orElse("false");
+        return Jdbc.first(connection, READ.formatted(moved, dropped, registry, Receipt.IF_VALID), SlotRow::of, slot);
     }
 
     /** Whether the slot reached this position by being read, rather than by being advanced or recreated. */
@@ -87,6 +98,7 @@ public record SlotRow(
                 row.getBoolean(4),
                 row.getLong(5),
                 row.getBoolean(6),
+                row.getBoolean(13),
                 receipt);
     }
 }

@@ -45,6 +45,7 @@ class SlotRowTest {
     }
 
     private static Optional<SlotRow> row(boolean replayPending, long delivered) {
-        return Optional.of(new SlotRow("outbox", 1, Instant.EPOCH, replayPending, delivered, false, Optional.empty()));
+        return Optional.of(
+                new SlotRow("outbox", 1, Instant.EPOCH, replayPending, delivered, false, false, Optional.empty()));
     }
 }

@@ -24,9 +24,6 @@ public record ReplicationSlot(
         Optional<Lsn> restart,
         Optional<Lsn> confirmed) {
 
-    /** Begins the name of the temporary copy from which the monitor reads a stalled slot. */
-    public static final String COPY_PREFIX = "outbox_monitor_copy_";
-
     /** Selects all slots for {@link #of}, with the other columns of the view. Those that an older server lacks are NULL. */
     public static final String QUERY = """
             SELECT coalesce(s.plugin, '') AS plugin, coalesce(s.database, '') AS database, s.active_pid,

@@ -41,6 +41,11 @@ public record SlotRegistration(SlotRow row, boolean recovering, Optional<Service
         return row.replayPending();
     }
 
+    /** See {@link SlotRow#dropped}. */
+    public boolean wasDropped() {
+        return row.dropped();
+    }
+
     /** What a task has recorded as delivered since the registration. */
     public Optional<Lsn> delivered() {
         return Optional.of(row.delivered()).filter(lsn -> lsn != 0).map(Lsn::new);

@@ -16,6 +16,7 @@ import java.util.Optional;
 import static io.outboxcdc.sql.internal.task.store.SupportingTable.AUDIT_EVENT;
 import static io.outboxcdc.sql.internal.task.store.SupportingTable.AUDIT_MARK;
 import static io.outboxcdc.sql.internal.task.store.SupportingTable.AUDIT_STATE;
+import static io.outboxcdc.sql.internal.task.store.SupportingTable.DELETION;
 import static io.outboxcdc.sql.internal.task.store.SupportingTable.KEPT_COPY;
 import static io.outboxcdc.sql.internal.task.store.SupportingTable.KEPT_ROW;
 import static io.outboxcdc.sql.internal.task.store.SupportingTable.LARGE_ROW;
@@ -46,6 +47,7 @@ public final class SupportingTables {
     private static final List<Script> SCRIPTS = List.of(
             VERSIONS,
             new Script("20_outbox.sql", "lock", List.of(SLOT, SLOT_LOG)),
+            new Script("24_deletions.sql", "deleted_events", List.of(DELETION)),
             new Script(
                     "25_upkeep.sql", "delete_old", List.of(UPKEEP, RETENTION_MARK, KEPT_ROW, LARGE_ROW, LETTER_SCAN)),
             new Script("25_upkeep.sql", "keep_only_copy", List.of(KEPT_COPY)),

@@ -66,6 +66,7 @@ class OffsetCheckTest {
                                 false,
                                 delivered == null ? 0 : delivered,
                                 moved,
+                                false,
                                 Optional.ofNullable(delivered)
                                         .map(at -> new Receipt("outbox", "A", at, false, "", "{}"))),
                         false)),

@@ -151,8 +151,10 @@ class StoredContinuityIT {
     private static SlotOutline outline(JsonNode messages) {
         Queue<SlotOutline.Mark> marks = new ArrayDeque<>();
         for (JsonNode each : messages) {
-            ReplicationMessage message = ReplicationMessage.ofDecoded(
-                    HexFormat.of().parseHex(each.required("data").asText()));
+            ReplicationMessage message = new ReplicationMessage(
+                    // A decoded message lacks the 25 bytes of the stream's header.
+                    HexFormat.of()
+                            .parseHex("00".repeat(25) + each.required("data").asText()));
             if (message.kind() == ReplicationMessage.Kind.BEGIN) {
                 ReplicationMessage.Transaction begun = message.begin();
                 marks.add(new SlotOutline.Begin(begun.commitStart(), begun.id(), begun.commitMicros()));

@@ -11,6 +11,7 @@ public enum SupportingTable {
     SLOT_LOG("to_lsn"),
     SERVER_OFFSET("offset_val"),
 
+    DELETION("passed_lsn"),
     UPKEEP("retention"),
     RETENTION_MARK("only_row"),
     PARTITION("sealed_lsn"),

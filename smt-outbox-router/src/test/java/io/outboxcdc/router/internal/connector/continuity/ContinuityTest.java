@@ -296,6 +296,7 @@ class ContinuityTest {
                 pending,
                 delivered,
                 onPurpose,
+                false,
                 Optional.of(new Receipt("outbox", "A", delivered, false, "", "{}"))
                         .filter(receipt -> delivered != 0)));
     }

@@ -31,7 +31,7 @@ class StartDecisionTest {
             long offset, boolean registered, boolean mayDiscard, boolean awaitsList, long position)
             throws SQLException {
         Optional<SlotRow> registration = Optional.of(
-                        new SlotRow("outbox", 50, Instant.EPOCH, false, 0, false, Optional.empty()))
+                        new SlotRow("outbox", 50, Instant.EPOCH, false, 0, false, false, Optional.empty()))
                 .filter(row -> registered);
         ServerSnapshot server = new ServerSnapshot(
                 new ServerHistory("1", 1, Map.of(), 800),
