@@ -64,6 +64,12 @@ class PendingReplayTest {
         assertThat(Mismatch.unattendedGap(moved().recovering().build())).isPresent();
     }
 
+    @Test
+    void aRecoveryThatEndsDuringASampleRaisesNoGap() {
+        assertThat(Mismatch.unattendedGap(moved().inactive().recovering().build())).isEmpty();
+        assertThat(Mismatch.unattendedGap(moved().inactive().replayPending().build())).isPresent();
+    }
+
     private static SampleBuilder moved() {
         return registered().offsetAgainstHead(-GAP);
     }

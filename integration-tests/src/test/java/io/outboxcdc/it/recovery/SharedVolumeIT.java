@@ -1,5 +1,8 @@
 package io.outboxcdc.it.recovery;
 
+import static java.nio.charset.StandardCharsets.UTF_8;
+import io.outboxcdc.it.fixture.Topics;
+import org.junit.jupiter.api.Test;
 import io.outboxcdc.it.fixture.OutboxTable;
 import io.outboxcdc.it.fixture.RepairPipeline;
 import io.outboxcdc.it.fixture.RepairPipeline.Layout;
@@ -46,19 +49,11 @@ class SharedVolumeIT {
             SELECT type, type, to_jsonb(n) FROM generate_series(?, ? - 1) AS n, unnest('{compacted, expiring}'::text[]) AS type
             ORDER BY n""";
 
-    enum Hardship {
-        HUGE_TRANSACTION,
-        OPEN_TRANSACTION,
-        READ_ONLY_DEFAULT,
-        NO_FREE_SLOT
-    }
-
     @TempDir
     private Path folder;
 
-    @ParameterizedTest
-    @EnumSource
-    void theSlotIsDroppedInTimeAndEveryEventArrivesInOrder(Hardship hardship) throws Exception {
+    @Test
+    void theSlotIsDroppedInTimeAndEveryEventArrivesInOrder() throws Exception {
         try (SmallWalVolume volume = SmallWalVolume.in(folder)) {
             assumeTrue(volume.isMounted(), "Missing: the privilege to mount a volume");
             volume.enlarge();
@@ -71,12 +66,12 @@ class SharedVolumeIT {
                             TestHome.options().withGivenPostgres(server.address()),
                             new GivenDatabaseConsent(true, false),
                             StartupProgress.SILENT)) {
-                survive(hardship, server, started.stack());
+                survive(server, started.stack());
             }
         }
     }
 
-    private void survive(Hardship hardship, TestServer server, LocalStack stack) throws Exception {
+    private void survive(TestServer server, LocalStack stack) throws Exception {
         TestKafka kafka = TestKafka.of(stack);
         kafka.createTopic(NAME + ".event.compacted", Map.of("cleanup.policy", "compact"));
         kafka.createTopic(NAME + ".event.expiring", Map.of("retention.ms", "600000"));
@@ -101,7 +96,7 @@ class SharedVolumeIT {
                 stack.kafkaProcess().kill();
                 own.execute(WRITE_OTHERS, 10, 20);
 
-                fillVolume(hardship, server, events);
+                fillVolume(server, events);
 
                 for (TestWebhook webhook : List.of(first, second)) {
                     await().atMost(LONG_ENOUGH)
@@ -116,37 +111,33 @@ class SharedVolumeIT {
             }
             List<String> duringOutage =
                     IntStream.range(10, 20).mapToObj(Integer::toString).toList();
-            await().atMost(LONG_ENOUGH).pollInSameThread().untilAsserted(() -> {
-                assertThat(own.records().get("compacted")).endsWith(duringOutage.toArray(String[]::new));
-                assertThat(own.records().get("expiring")).endsWith(duringOutage.toArray(String[]::new));
-            });
+            try (Topics topics = new Topics(stack)) {
+                for (String type : List.of("compacted", "expiring")) {
+                    assertThat(topics.records(NAME + ".event." + type))
+                            .map(record -> new String(record.value(), UTF_8))
+                            .endsWith(duringOutage.toArray(String[]::new));
+                }
+            }
             assertThat(outbox.text("SELECT string_agg(action, ', ' ORDER BY logged_at) FROM outbox_slot_log"))
                     .isEqualTo("emergency drop, stop, recreate, resume");
         }
     }
 
-    /** Writes more WAL than the volume holds. Any statement fails once it is full. */
-    private static void fillVolume(Hardship hardship, TestServer server, SequencedEvents events) throws Exception {
+    /** Writes more WAL than the volume holds, beside a huge transaction, an open one, a read-only default and no free slot. */
+    private static void fillVolume(TestServer server, SequencedEvents events) throws Exception {
         try (Connection neighbour = server.connect();
                 Connection open = server.connect()) {
             Sql.execute(neighbour, "SET default_transaction_read_only = off");
             events.write(100);
-            switch (hardship) {
-                case HUGE_TRANSACTION -> {
-                    // Only a transaction of the slot's own database is decoded.
-                    try (Connection own =
-                            new PostgresAddress("localhost", server.port(), NAME, "postgres", "").connect()) {
-                        Sql.execute(own, NOISE + " FROM generate_series(1, 160)");
-                    }
-                }
-                case OPEN_TRANSACTION -> Sql.execute(open, "BEGIN; CREATE TABLE pinned ()");
-                case READ_ONLY_DEFAULT ->
-                    server.run("ALTER SYSTEM SET default_transaction_read_only = on", "SELECT pg_reload_conf()");
-                case NO_FREE_SLOT ->
-                    server.run("SELECT pg_create_physical_replication_slot('idle_' || n)"
-                            + " FROM generate_series(2, current_setting('max_replication_slots')::int) AS n");
+            server.run("SELECT pg_create_physical_replication_slot('idle_' || n)"
+                    + " FROM generate_series(2, current_setting('max_replication_slots')::int) AS n");
+            Sql.execute(open, "BEGIN; CREATE TABLE pinned ()");
+            // Only a transaction of the slot's own database is decoded.
+            try (Connection own = new PostgresAddress("localhost", server.port(), NAME, "postgres", "").connect()) {
+                Sql.execute(own, NOISE + " FROM generate_series(1, 170)");
             }
-            for (int megabytes = 0; megabytes < 2 * SmallWalVolume.MEGABYTES; megabytes++) {
+            server.run("ALTER SYSTEM SET default_transaction_read_only = on", "SELECT pg_reload_conf()");
+            for (int megabytes = 0; megabytes < 3 * SmallWalVolume.MEGABYTES / 2; megabytes++) {
                 Sql.execute(neighbour, NOISE);
                 boolean hasSlot = Sql.hasRows(neighbour, "SELECT FROM pg_replication_slots WHERE slot_name = ?", NAME);
                 // The first pace leaves two checkpoints' time.

@@ -35,6 +35,23 @@ final class QueuePositions {
             raised AS (SELECT at, committed, max(committed - steps) OVER %3$s + steps AS earliest FROM stepped)
             UPDATE %1$s SET committed = earliest FROM raised WHERE ctid = at AND raised.committed < earliest""";
 
+    /**
+     * Creation times order the rows of one commit, because a command number and a position can each mislead. A writer may set the
+     * times itself, though. Where both of those contradict them, the times of that aggregate's rows are made equal. Only within a page
+     * does the position order the rows of one statement.
+     */
+    private static final String IGNORE_OWN_TIMES = """
+            WITH event AS (
+                SELECT committed, aggregate_type, aggregate_id, row_time < lag(row_time) OVER inserts AND place > lag(place) OVER inserts
+                    AND (nth > lag(nth) OVER inserts OR (place::text::point)[0] = ((lag(place) OVER inserts)::text::point)[0]) AS contradicted
+                FROM %1$s WHERE %2$s
+                WINDOW inserts AS (PARTITION BY committed, aggregate_id COLLATE "C", aggregate_type COLLATE "C", from_relid ORDER BY nth, place))
+            UPDATE %1$s AS queued SET written = own.committed FROM (SELECT DISTINCT committed, aggregate_type, aggregate_id FROM event WHERE contradicted)
+                AS own (committed, type, key)
+            WHERE (queued.committed, aggregate_type, aggregate_id) = (own.committed, type, key) AND %2$s""";
+
+    private static final String OF_FIRST_COMMIT = "restored IS NULL AND pg_xact_commit_timestamp(first_xact) IS NOT NULL";
+
     private static final String OF_RELAY = "nth > " + RowOrder.SEQ_OFFSET;
 
     /** Whether an aggregate has rows of several transactions without a commit time. The first condition spares most rows a lookup. */
@@ -80,6 +97,9 @@ final class QueuePositions {
                 RowOrder order = order(outboxes.get(target), false);
                 recorded.get().restore(connection, queue, target, order, insertOrders.get(target));
             }
+        }
+        if (commitTimes) {
+            Sql.execute(connection, IGNORE_OWN_TIMES.formatted(queue, OF_FIRST_COMMIT));
         }
         if (commitTimes && Sql.isTrue(connection, "EXISTS (SELECT FROM " + queue + " WHERE " + UNRECORDED + ")")) {
             Sql.execute(connection, ESTIMATE.formatted(queue, UNRECORDED));

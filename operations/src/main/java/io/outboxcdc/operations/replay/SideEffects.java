@@ -23,11 +23,11 @@ public record SideEffects(List<String> hooks, List<String> referencedTables) {
 
     /**
      * Lists the triggers and rules that fire on INSERT or DELETE, and the unvalidated foreign keys. Those operations are bits 4
-     * and 8 of {@code tgtype}, and values 3 and 4 of {@code ev_type}.
+     * and 8 of {@code tgtype}, and values 3 and 4 of {@code ev_type}. Our own trigger ignores a replay.
      */
     private static final String HOOKS = TABLES + """
             SELECT format('trigger %I', tgname) FROM pg_trigger JOIN part ON relid = tgrelid
-                WHERE NOT tgisinternal AND tgenabled IN ('O', 'A') AND tgtype & 12 <> 0
+                WHERE NOT tgisinternal AND tgenabled IN ('O', 'A') AND tgtype & 12 <> 0 AND tgname <> 'outbox_on_delete'
             UNION SELECT format('rule %I', rulename) FROM pg_rewrite JOIN part ON relid = ev_class
                 WHERE ev_enabled IN ('O', 'A') AND ev_type IN ('3', '4')
             UNION SELECT format('foreign key %I', conname) FROM pg_constraint JOIN part ON relid = conrelid
