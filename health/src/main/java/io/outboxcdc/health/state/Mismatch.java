@@ -190,7 +190,8 @@ public record Mismatch(Optional<Gap> gap, Optional<Ahead> ahead, boolean readerM
     /** The gap to alert on. One that a running recovery is about to close is held back, and reappears if the recovery dies. */
     public static Optional<Gap> unattendedGap(Observation sample) {
         // The database is read first, so a connector that the recovery has just resumed can appear beside an idle slot.
-        boolean recovering = (sample.isConnectorStopped() || (!sample.isSlotActive() && sample.failure().isEmpty()))
+        boolean recovering = (sample.isConnectorStopped()
+                        || (!sample.isSlotActive() && sample.failure().isEmpty()))
                 && sample.registration()
                         .filter(known -> known.replayPending() && known.recovering())
                         .isPresent();

@@ -66,8 +66,10 @@ class PendingReplayTest {
 
     @Test
     void aRecoveryThatEndsDuringASampleRaisesNoGap() {
-        assertThat(Mismatch.unattendedGap(moved().inactive().recovering().build())).isEmpty();
-        assertThat(Mismatch.unattendedGap(moved().inactive().replayPending().build())).isPresent();
+        assertThat(Mismatch.unattendedGap(moved().inactive().recovering().build()))
+                .isEmpty();
+        assertThat(Mismatch.unattendedGap(moved().inactive().replayPending().build()))
+                .isPresent();
     }
 
     private static SampleBuilder moved() {

@@ -15,7 +15,8 @@ import static org.awaitility.Awaitility.await;
 /** A recovery of rows that their writer has deleted, or has given times of its own. */
 @Tag("ci")
 class WritersRowsIT extends OperatedPipeline {
-    private static final String INSERT = "INSERT INTO outbox (aggregate_type, aggregate_id, payload, created_at) VALUES ";
+    private static final String INSERT =
+            "INSERT INTO outbox (aggregate_type, aggregate_id, payload, created_at) VALUES ";
 
     @Test
     void rowsThatTheOwnerDeletedNeedConsent() throws Exception {
@@ -48,12 +49,23 @@ class WritersRowsIT extends OperatedPipeline {
                     + INSERT + row.formatted("each", 1, 10) + "; "
                     + INSERT + row.formatted("each", 2, 30) + "; "
                     + INSERT + row.formatted("each", 3, 20) + "; "
-                    + INSERT + String.join(", ", row.formatted("batch", 1, 10), row.formatted("batch", 2, 30), row.formatted("batch", 3, 20))
+                    + INSERT
+                    + String.join(
+                            ", ",
+                            row.formatted("batch", 1, 10),
+                            row.formatted("batch", 2, 30),
+                            row.formatted("batch", 3, 20))
                     + "; COMMIT");
 
             outage.recover();
 
-            await().atMost(SOON).pollInSameThread().until(() -> outage.pipeline.records().getOrDefault("batch", List.of()).size() == 3);
+            await().atMost(SOON)
+                    .pollInSameThread()
+                    .until(() -> outage.pipeline
+                                    .records()
+                                    .getOrDefault("batch", List.of())
+                                    .size()
+                            == 3);
             assertThat(outage.pipeline.records().get("each")).containsExactly("1", "2", "3");
             assertThat(outage.pipeline.records().get("batch")).containsExactly("1", "2", "3");
         }

@@ -50,7 +50,8 @@ final class QueuePositions {
                 AS own (committed, type, key)
             WHERE (queued.committed, aggregate_type, aggregate_id) = (own.committed, type, key) AND %2$s""";
 
-    private static final String OF_FIRST_COMMIT = "restored IS NULL AND pg_xact_commit_timestamp(first_xact) IS NOT NULL";
+    private static final String OF_FIRST_COMMIT =
+            "restored IS NULL AND pg_xact_commit_timestamp(first_xact) IS NOT NULL";
 
     private static final String OF_RELAY = "nth > " + RowOrder.SEQ_OFFSET;
 

@@ -195,7 +195,8 @@ class DiskGuardIT extends EachPostgresVersion {
         database.run("CREATE ROLE anon", "ALTER DEFAULT PRIVILEGES IN SCHEMA public GRANT ALL ON SEQUENCES TO anon");
         install();
 
-        assertThat(database.one("SELECT has_sequence_privilege('anon', 'outbox_deleted_lsn', 'UPDATE')")).isEqualTo("f");
+        assertThat(database.one("SELECT has_sequence_privilege('anon', 'outbox_deleted_lsn', 'UPDATE')"))
+                .isEqualTo("f");
     }
 
     @Test
