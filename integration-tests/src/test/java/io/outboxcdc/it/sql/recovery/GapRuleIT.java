@@ -76,7 +76,10 @@ class GapRuleIT extends EachPostgresVersion {
         }
     }
 
-    /** Positions are relative to the slot, which has advanced since its registration. Retention may wait without a gap, but never runs with one. */
+    /**
+     * Positions are relative to the slot, which has advanced since its registration. Retention may wait without a gap. It runs with
+     * one only if the receipt shows that another connector has delivered the events, so that this task is a stray copy.
+     */
     @ParameterizedTest
     @CsvSource(textBlock = """
             # offset, recorded, by,     exactly-once, cluster, end, allowance,                      gap,   retention runs
@@ -89,7 +92,7 @@ class GapRuleIT extends EachPostgresVersion {
              -8,   0, outbox, true,  A, 10, '',                                  true,  false
              -8,   0, outbox, false, A, 10, '',                                  false, true
              -8,   0, outbox, false, A,  9, '',                                  true,  false
-             -8,   0, other,  false, A, 10, '',                                  true,  false
+             -8,   0, other,  false, A, 10, '',                                  true,  true
              -8,   0, ,       false, A, 10, '',                                  true,  false
              -8,  -8, outbox, true,  A, 10, lsn.flush.mode=connector_and_driver, false, false
              -8,  -8, outbox, true,  A, 10, offset.mismatch.strategy=trust_slot, false, false
@@ -99,7 +102,7 @@ class GapRuleIT extends EachPostgresVersion {
                ,  -8, outbox, true,  A, 10, '',                                  true,  false
                ,  -8, outbox, true,  A, 10, slot advance,                        false, false
                ,   0, outbox, true,  A,  9, '',                                  true,  false
-               ,   0, other,  true,  A, 10, '',                                  true,  false
+               ,   0, other,  true,  A, 10, '',                                  true,  true
                ,   0, ,       true,  A, 10, '',                                  true,  false
             """)
     void allThreeAgree(
