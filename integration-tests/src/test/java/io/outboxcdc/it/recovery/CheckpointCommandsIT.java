@@ -3,6 +3,7 @@ package io.outboxcdc.it.recovery;
 import com.fasterxml.jackson.databind.JsonNode;
 import io.outboxcdc.it.fixture.ConnectorVariant;
 import io.outboxcdc.it.fixture.OutboxRow;
+import io.outboxcdc.it.fixture.OutboxTable;
 import io.outboxcdc.it.fixture.Outboxctl;
 import io.outboxcdc.it.fixture.RetainedHistory;
 import io.outboxcdc.it.fixture.TableReads;
@@ -80,7 +81,7 @@ class CheckpointCommandsIT extends RetainedHistory {
         String updated = outbox.text("UPDATE outbox SET created_at = now() WHERE id = '"
                 + new UUID(0x4000, Long.MIN_VALUE + HISTORY - 1) + "' RETURNING id");
         JsonNode found = json(0, "find " + updated);
-        outbox.execute("DELETE FROM outbox WHERE id = '" + updated + "'");
+        outbox.execute(OutboxTable.ofDeliveredRows("DELETE FROM outbox WHERE id = '" + updated + "'"));
         assertThat(found.path("records")).hasSize(1);
     }
 
@@ -90,7 +91,7 @@ class CheckpointCommandsIT extends RetainedHistory {
         UUID letter = outbox.insert(row.headers("[]"));
         topics.await("outbox.dead-letter", letter, SOON);
         UUID later = delivered(row);
-        outbox.execute("DELETE FROM outbox WHERE id = '" + later + "'");
+        outbox.execute(OutboxTable.ofDeliveredRows("DELETE FROM outbox WHERE id = '" + later + "'"));
         audit();
         String redrive = "deadletters redrive --all --yes --set-null=headers";
 

@@ -102,16 +102,10 @@ class ListDisturbancesIT extends OperatedPipeline {
     }
 
     @Test
-    void aMemberOfPgWriteAllDataNeedsConsent() throws Exception {
+    void aRoleThatMayDeleteButHasNotNeedsNoConsent() throws Exception {
         try (Outage outage = new Outage(pipeline.stack(), "purged", Layout.SHIPPED, Map.of())) {
-            outage.database.execute("CREATE ROLE purger LOGIN IN ROLE pg_write_all_data");
-            try {
-                assertThat(outage.pipeline.run("slot recover").expect(1).text()).contains("purger", "--accept-loss");
-                assertThat(outage.pipeline.run("doctor").json().findValuesAsText("code"))
-                        .contains("RECOVERY_NEEDS_OPERATOR");
-            } finally {
-                outage.database.execute("DROP ROLE purger");
-            }
+            outage.database.execute("GRANT DELETE, TRUNCATE ON outbox TO outbox_writer");
+
             assertThat(outage.recover()).isEqualTo("list");
         }
     }

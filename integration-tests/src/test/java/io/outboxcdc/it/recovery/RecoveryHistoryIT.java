@@ -1,6 +1,7 @@
 package io.outboxcdc.it.recovery;
 
 import io.outboxcdc.it.fixture.OutboxRow;
+import io.outboxcdc.it.fixture.OutboxTable;
 import io.outboxcdc.it.fixture.Outboxctl;
 import io.outboxcdc.it.fixture.WatchedRecovery;
 import io.outboxcdc.sql.SqlScripts;
@@ -40,7 +41,7 @@ class RecoveryHistoryIT extends WatchedRecovery {
     @Test
     void aFilteredRowIsNotAGap() throws Exception {
         OutboxRow row = OutboxRow.of("filtered");
-        outbox.execute("DELETE FROM outbox");
+        outbox.execute(OutboxTable.ofDeliveredRows("DELETE FROM outbox"));
         outbox.insert(row.headers("{\"internal\": \"yes\"}"));
         List<UUID> expected = deliverHistory(row);
         expected.add(loseSlotWith(row));
@@ -57,7 +58,7 @@ class RecoveryHistoryIT extends WatchedRecovery {
         delivered(OutboxRow.of("started"));
         dropSlot(NAME, NAME);
         pipeline.stack().connect().deleteOffsets(NAME);
-        outbox.execute("DELETE FROM outbox; DELETE FROM outbox_slot");
+        outbox.execute(OutboxTable.ofDeliveredRows("DELETE FROM outbox; DELETE FROM outbox_slot"));
         outbox.insert(row);
         try (Connection connection = pipeline.stack().postgres().connect()) {
             SqlScripts.bundled().with("outbox.existing_rows", "delivered").applyTo(connection);
@@ -80,7 +81,7 @@ class RecoveryHistoryIT extends WatchedRecovery {
     @Test
     void aReceiptOfAnotherConnectorOrKafkaClusterWaitsForAnOperatorAndAMissingOneDoesNot() throws Exception {
         OutboxRow row = OutboxRow.of("copied");
-        outbox.execute("DELETE FROM outbox");
+        outbox.execute(OutboxTable.ofDeliveredRows("DELETE FROM outbox"));
         UUID before = delivered(row);
         UUID missing = loseSlotWith(row);
         outbox.execute("UPDATE outbox_slot SET receipt = receipt || '{\"connector\": \"production\"}'");

@@ -83,7 +83,7 @@ class RecoveryScenariosIT {
 
     @AfterEach
     void cleanUp() throws Exception {
-        outbox.execute("DELETE FROM outbox");
+        outbox.execute(OutboxTable.ofDeliveredRows("DELETE FROM outbox"));
         for (Outboxctl service : services) {
             service.signal("TERM");
             service.expect(0, SOON);
@@ -119,7 +119,8 @@ class RecoveryScenariosIT {
         UUID deleted = outbox.insert(OutboxRow.of("gap").key("other"));
         outbox.execute("DELETE FROM outbox WHERE id = '" + deleted + "'");
 
-        assertThat(json("--yes").path("action").asText()).isEqualTo("replay");
+        assertThat(recover(1, "--yes").errors()).contains("--accept-loss");
+        assertThat(json("--yes --accept-loss").path("action").asText()).isEqualTo("replay");
 
         assertThat(topics.idsOf("outbox.event.gap")).containsExactlyInAnyOrder(before, skipped, deleted);
     }
@@ -188,18 +189,18 @@ class RecoveryScenariosIT {
         UUID before = delivered("watched");
         dropSlot();
         UUID missing = outbox.insert(OutboxRow.of("watched"));
-        outbox.execute("GRANT DELETE ON outbox TO outbox_writer");
+        outbox.execute("ALTER PUBLICATION outbox SET (publish = 'update')");
         Outboxctl first = watch();
         first.awaitLine("WAITING.*stopped", SOON);
         resumeUntilFailed();
-        first.awaitLine("WAITING.*outbox_writer", SOON);
+        first.awaitLine("WAITING.*does not deliver", SOON);
         assertThat(outbox.text("SELECT count(*) FROM pg_replication_slots")).isEqualTo("0");
 
         try (Connection writer = login().connect();
                 Statement statement = writer.createStatement()) {
             // Holds the recovery after it has stopped the connector.
             statement.execute("BEGIN; SELECT pg_current_xact_id()");
-            outbox.execute("REVOKE DELETE ON outbox FROM outbox_writer");
+            outbox.execute("ALTER PUBLICATION outbox SET (publish = 'insert')");
             first.awaitLine("RECOVERING.*open transactions", SOON);
             watch().awaitLine("WAITING.*instance", SOON);
             services.remove(first);

@@ -2,6 +2,7 @@ package io.outboxcdc.it.recovery;
 
 import io.outboxcdc.it.fixture.OperatedPipeline;
 import io.outboxcdc.it.fixture.OutboxRow;
+import io.outboxcdc.it.fixture.OutboxTable;
 import io.outboxcdc.it.fixture.Outboxctl;
 import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.BeforeEach;
@@ -32,7 +33,7 @@ class SlotRecoverIT extends OperatedPipeline {
 
     @BeforeEach
     void emptyTheOutbox() throws SQLException {
-        outbox.execute("DELETE FROM outbox");
+        outbox.execute(OutboxTable.ofDeliveredRows("DELETE FROM outbox"));
     }
 
     @Test
@@ -66,7 +67,8 @@ class SlotRecoverIT extends OperatedPipeline {
         outbox.execute("WITH old AS (DELETE FROM outbox WHERE id = '" + corrected
                 + "' RETURNING *) INSERT INTO outbox SELECT id, aggregate_type, 'new', event_type, payload FROM old");
 
-        assertThat(json(0, "slot recover --yes").path("replayed").asInt()).isOne();
+        assertThat(json(0, "slot recover --yes --accept-loss").path("replayed").asInt())
+                .isOne();
 
         assertThat(topics.idsOf("outbox.event.discarded")).endsWith(corrected);
         run(0, "deadletters list");
@@ -82,6 +84,7 @@ class SlotRecoverIT extends OperatedPipeline {
         run(0, "slot recover --yes");
 
         assertThat(topics.idsOf("outbox.event.intact")).contains(deleted);
+        awaitDeletionPassed();
     }
 
     @Test
@@ -166,5 +169,15 @@ class SlotRecoverIT extends OperatedPipeline {
         run(0, "slot recover --yes");
 
         assertThat(topics.idsOf("outbox.event.resumed")).containsExactly(before, missing);
+    }
+
+    /** As maintenance does, so that the next test's recovery needs no consent. */
+    private static void awaitDeletionPassed() {
+        await().atMost(SOON).pollInSameThread().until(() -> {
+            outbox.execute("CHECKPOINT");
+            outbox.execute("SELECT outbox_look_at_deletions()");
+            return outbox.text("SELECT outbox_deleted_events('" + NAME + "', false) IS NULL")
+                    .equals("t");
+        });
     }
 }

@@ -3,6 +3,7 @@ package io.outboxcdc.it.repair;
 import com.fasterxml.jackson.databind.JsonNode;
 import io.outboxcdc.it.fixture.ConnectorVariant;
 import io.outboxcdc.it.fixture.OperatedPipeline;
+import io.outboxcdc.it.fixture.OutboxTable;
 import io.outboxcdc.it.fixture.RepairPipeline.Layout;
 import org.apache.kafka.clients.producer.KafkaProducer;
 import org.apache.kafka.clients.producer.ProducerRecord;
@@ -58,7 +59,7 @@ class OneAnswerIT extends OperatedPipeline {
             routine.audit();
             routine.kafka.purge(routine.topic("order"));
             routine.kafka.set(routine.topic("order"), "retention.ms", "2592000000");
-            routine.own.execute("DELETE FROM outbox WHERE aggregate_type = 'legacy'");
+            routine.own.execute(OutboxTable.ofDeliveredRows("DELETE FROM outbox WHERE aggregate_type = 'legacy'"));
             routine.kafka.delete(routine.topic("legacy"));
 
             routine.audit();
@@ -89,7 +90,7 @@ class OneAnswerIT extends OperatedPipeline {
             routine.own.run("audit accept --unverified").expect(0);
             assertThat(report(routine, "verify", 0).path("verdict").asText()).isEqualTo("clean");
 
-            routine.own.execute("UPDATE outbox SET event_type = 'migrated'");
+            routine.own.execute(OutboxTable.ofDeliveredRows("UPDATE outbox SET event_type = 'migrated'"));
 
             assertNoReplay(routine, 4);
             routine.audit();

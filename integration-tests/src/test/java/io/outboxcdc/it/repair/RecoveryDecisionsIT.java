@@ -2,6 +2,7 @@ package io.outboxcdc.it.repair;
 
 import io.outboxcdc.it.fixture.CommandResult;
 import io.outboxcdc.it.fixture.OperatedPipeline;
+import io.outboxcdc.it.fixture.OutboxTable;
 import io.outboxcdc.it.fixture.Outboxctl;
 import io.outboxcdc.it.fixture.RepairPipeline.Layout;
 import io.outboxcdc.it.fixture.TestStacks;
@@ -35,7 +36,7 @@ class RecoveryDecisionsIT extends OperatedPipeline {
 
             routine.own.run("find " + rejected).expect(4);
             routine.own.run("find " + events.get(0)).expect(3);
-            routine.own.execute("DELETE FROM outbox WHERE aggregate_type = 'large'");
+            routine.own.execute(OutboxTable.ofDeliveredRows("DELETE FROM outbox WHERE aggregate_type = 'large'"));
 
             assertThat(routine.own.run("slot recover").expect(0).number("/replayed"))
                     .isEqualTo(100);

@@ -1,5 +1,6 @@
 package io.outboxcdc.it.repair;
 
+import io.outboxcdc.it.fixture.OutboxTable;
 import io.outboxcdc.it.fixture.RepairPipeline.Layout;
 import io.outboxcdc.pipeline.postgres.Sql;
 import org.junit.jupiter.api.Assertions;
@@ -106,7 +107,8 @@ final class RoutineSequence {
                 pipeline.reconfigure(ROUTER + "event.type.header", "type" + steps.size());
             }
             case 13 ->
-                sql("UPDATE outbox SET event_type = 'migrated'" + pick(List.of("", " WHERE aggregate_id = 'k1'")));
+                sql(OutboxTable.ofDeliveredRows(
+                        "UPDATE outbox SET event_type = 'migrated'" + pick(List.of("", " WHERE aggregate_id = 'k1'"))));
             case 14 ->
                 sql(
                         "ALTER TABLE outbox ADD COLUMN filler float DEFAULT random(); ALTER TABLE outbox DROP COLUMN filler");
@@ -152,7 +154,7 @@ final class RoutineSequence {
         if (topic.endsWith(type)) {
             deliver(type, "0");
             audit();
-            sql("DELETE FROM outbox WHERE aggregate_type = '" + type + "'");
+            sql(OutboxTable.ofDeliveredRows("DELETE FROM outbox WHERE aggregate_type = '" + type + "'"));
         }
         if (kafka.exists(topic)) {
             steps.add("retire " + topic);

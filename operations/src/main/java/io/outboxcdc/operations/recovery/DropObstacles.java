@@ -43,13 +43,12 @@ record DropObstacles(Connection connection, String slot) {
     private List<String> of(OutboxTables outbox) throws SQLException {
         List<MappedTable> tables = outbox.selectedIfAny(connection);
         RecoveryRisks risks = new RecoveryRisks(connection, outbox.pipeline());
-        for (MappedTable table : tables) {
-            new Deletions(connection, table.id()).look();
-        }
-        List<String> obstacles = new ArrayList<>(risks.possibleLosses(slot, tables, true));
+        List<String> obstacles = new ArrayList<>();
         for (MappedTable table : tables) {
             if (SlotRegistry.of(connection, slot, List.of(table.id())).read().isEmpty()) {
                 obstacles.add("the cleanup of " + table.id().unquoted() + " would not wait for the replay");
+            } else {
+                new Deletions(connection, table.id()).look().ifPresent(obstacles::add);
             }
             // The remembered settings can be older than the application's first table-free event.
             String emit = table.id().related("emit").sql();
@@ -57,6 +56,7 @@ record DropObstacles(Connection connection, String slot) {
                 obstacles.add("the events of " + table.id().related("emit").unquoted() + " exist only in the WAL");
             }
         }
+        obstacles.addAll(risks.possibleLosses(slot, tables, true));
         if (!obstacles.isEmpty()) {
             return obstacles;
         }

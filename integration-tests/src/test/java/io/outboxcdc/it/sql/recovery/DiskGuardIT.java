@@ -271,6 +271,7 @@ class DiskGuardIT extends EachPostgresVersion {
     @CsvSource(delimiter = '|', textBlock = """
             SET outbox.allow_publication_drop = on; ALTER PUBLICATION outbox DROP TABLE outbox | publication outbox
             UPDATE outbox_slot SET connector_settings = NULL     | no record
+            DROP TABLE outbox_deletion                           | records no deletions
             UPDATE outbox_slot SET receipt = NULL                | has read this slot
             """)
     void aChangeOfTheDatabaseAfterTheFirstReadingKeepsTheSlot(String change, String reason) throws Exception {

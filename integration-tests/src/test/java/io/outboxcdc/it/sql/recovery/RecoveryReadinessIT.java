@@ -2,6 +2,7 @@ package io.outboxcdc.it.sql.recovery;
 
 import io.outboxcdc.it.fixture.ConnectorVariant;
 import io.outboxcdc.it.sql.fixture.EachPostgresVersion;
+import io.outboxcdc.it.sql.fixture.Events;
 import io.outboxcdc.it.sql.fixture.PublicationGuard;
 import io.outboxcdc.it.sql.fixture.TestDatabase;
 import io.outboxcdc.operations.recovery.RecoveryReadiness;
@@ -12,7 +13,7 @@ import io.outboxcdc.sql.SqlScripts;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
-import org.junit.jupiter.params.provider.ValueSource;
+import org.junit.jupiter.params.provider.CsvSource;
 
 import java.sql.Connection;
 import java.sql.SQLException;
@@ -41,22 +42,21 @@ public class RecoveryReadinessIT extends EachPostgresVersion {
     }
 
     @ParameterizedTest
-    @ValueSource(
-            strings = {
-                "CREATE ROLE purger; GRANT DELETE ON outbox TO purger",
-                "CREATE ROLE purger LOGIN IN ROLE pg_write_all_data",
-                "CREATE ROLE staff IN ROLE pg_write_all_data; CREATE ROLE purger LOGIN NOINHERIT IN ROLE staff",
-                "CREATE ROLE purger; GRANT TRUNCATE ON ALL TABLES IN SCHEMA public TO purger; REVOKE ALL ON outbox FROM purger",
-                "CREATE TABLE orders (id text PRIMARY KEY); ALTER TABLE outbox ADD CONSTRAINT purger FOREIGN KEY (aggregate_id) REFERENCES orders ON DELETE CASCADE"
-            })
-    void everyWayToDeleteRowsNeedsTheOperatorsStatement(String way) throws SQLException {
+    @CsvSource(delimiter = '|', textBlock = """
+            CREATE ROLE purger; GRANT DELETE ON outbox TO purger | SET ROLE purger; DELETE FROM outbox; RESET ROLE
+            CREATE ROLE purger IN ROLE pg_write_all_data         | SET ROLE purger; DELETE FROM outbox; RESET ROLE
+            CREATE ROLE purger; GRANT TRUNCATE ON outbox TO purger | SET ROLE purger; TRUNCATE outbox; RESET ROLE
+            CREATE TABLE orders AS SELECT '7' AS id; ALTER TABLE orders ADD PRIMARY KEY (id); ALTER TABLE outbox ADD FOREIGN KEY (aggregate_id) REFERENCES orders ON DELETE CASCADE | DELETE FROM orders
+            """)
+    void aDeletionNeedsTheOperatorsStatementAndTheRightToDeleteDoesNot(String right, String deletion)
+            throws SQLException {
         database.apply(SqlScripts.bundled().with("outbox.partition_by", "day"));
-        database.run(LOGIN + ", pg_write_all_data");
+        database.run(LOGIN, Events.INSERT, right);
         assertThat(findings(Map.of())).isEmpty();
 
-        database.run(way);
+        database.run(deletion);
 
-        assertThat(findings(Map.of())).singleElement().asString().contains("[RECOVERY_NEEDS_OPERATOR]", "purger");
+        assertThat(findings(Map.of())).extracting(Finding::code).containsExactly("RECOVERY_NEEDS_OPERATOR");
         assertThat(findings(ROWS_KEPT)).isEmpty();
     }
 
