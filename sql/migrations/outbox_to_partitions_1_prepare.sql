@@ -34,7 +34,8 @@ BEGIN
     END IF;
     SELECT string_agg(format('trigger %s', tgname), '; ') INTO problems
     FROM pg_trigger WHERE tgrelid = 'public.outbox'::regclass AND NOT tgisinternal
-        AND tgname NOT IN ('outbox_wake_relays', 'outbox_number_at_commit') AND tgfoid <> 'public.outbox_on_deletion'::regproc;
+        AND tgname NOT IN ('outbox_wake_relays', 'outbox_number_at_commit')
+        AND tgfoid IS DISTINCT FROM to_regproc('public.outbox_on_deletion');
     IF problems IS NOT NULL AND to_regclass('public.outbox_next') IS NULL THEN
         RAISE WARNING 'not copied to public.outbox_next: %', problems
             USING HINT = 'Create them on public.outbox_next before the swap.';

@@ -47,6 +47,7 @@ class OutdatedRecoveryIT extends OnSharedPipeline {
             old.awaitConfirmed(old.shards.get(0));
             old.stop(old.shards.get(0));
             SchemaUpgradeIT.released("0.10.0").applyTo(old.database);
+            old.execute("DELETE FROM outbox_schema_version WHERE script = '24_deletions.sql'");
             old.execute("SELECT pg_drop_replication_slot('outdated')");
             old.execute(
                     "INSERT INTO outbox (aggregate_type, aggregate_id, payload) SELECT 'order', n, '{}' FROM generate_series(1, 10) n");

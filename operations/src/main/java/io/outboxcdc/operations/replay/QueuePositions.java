@@ -50,8 +50,9 @@ final class QueuePositions {
                 AS own (committed, type, key)
             WHERE (queued.committed, aggregate_type, aggregate_id) = (own.committed, type, key) AND %2$s""";
 
+    /** The relay's rows have the commit of their publication, and a sequence that orders them. */
     private static final String OF_FIRST_COMMIT =
-            "restored IS NULL AND pg_xact_commit_timestamp(first_xact) IS NOT NULL";
+            "restored IS NULL AND pg_xact_commit_timestamp(first_xact) IS NOT NULL AND nth < " + RowOrder.SEQ_OFFSET;
 
     private static final String OF_RELAY = "nth > " + RowOrder.SEQ_OFFSET;
 

@@ -84,6 +84,7 @@ class AlteredColumnsIT extends EachPostgresVersion {
     @Test
     void otherMigrationsKeepNothing() throws Exception {
         database.apply();
+        database.run(Upkeep.WITHOUT_AUDIT);
         database.run(Upkeep.insertFrom(30), "ALTER TABLE outbox ADD tenant text, ALTER headers SET DEFAULT '{}'");
         database.apply();
 

@@ -283,10 +283,12 @@ class ExistingOutboxIT extends EachPostgresVersion {
         }
     }
 
-    /** All errors, and the warnings about database objects. */
+    /** All errors but those about Debezium's defaults, which these pipelines keep, and the warnings about database objects. */
     private List<String> findings(Connection connection) throws SQLException {
         Pipeline pipeline = Pipeline.of(config);
         return Checks.run(pipeline, Facts.none("outbox").with(new CatalogReader(connection).read(pipeline))).stream()
+                .filter(found -> config.containsKey(found.code())
+                        || !found.code().matches("snapshot.mode|publication.autocreate.mode|event.converting.failure.handling.mode"))
                 .filter(found -> found.blocksDeployment()
                         || (found.severity() == Finding.Level.WARNING
                                 && !found.object().matches("server|connector .*")))

@@ -51,7 +51,7 @@ class InstallationPagesIT extends EachPostgresVersion {
                 WHERE attrelid = '%1$s.outbox'::regclass AND attnum > 0
                 UNION ALL SELECT conname || pg_get_constraintdef(oid) FROM pg_constraint WHERE conrelid = '%1$s.outbox'::regclass
                 UNION ALL SELECT pg_get_indexdef(indexrelid) FROM pg_index WHERE indrelid = '%1$s.outbox'::regclass
-                UNION ALL SELECT tgname FROM pg_trigger WHERE tgrelid = '%1$s.outbox'::regclass) AS lines (line)
+                UNION ALL SELECT tgname FROM pg_trigger WHERE tgrelid = '%1$s.outbox'::regclass AND tgtype & 4 <> 0) AS lines (line)
             ORDER BY 1""";
 
     @TempDir
@@ -137,11 +137,12 @@ class InstallationPagesIT extends EachPostgresVersion {
                 UNION ALL SELECT format('%s functions and procedures', count(*)) FROM pg_proc WHERE oid >= 16384
                 UNION ALL SELECT format('%s are SECURITY DEFINER', count(*)) FROM pg_proc WHERE oid >= 16384 AND prosecdef
                 UNION ALL SELECT format('event trigger `%s`', evtname) FROM pg_event_trigger
+                UNION ALL SELECT format('%s triggers on the outbox', count(*)) FROM pg_trigger WHERE NOT tgisinternal
                 UNION ALL SELECT format('publication `%s`', pubname) FROM pg_publication
                 UNION ALL SELECT format('slot `%s`', slot_name) FROM pg_replication_slots"""));
         assertThat(database.query("""
                         SELECT extname FROM pg_extension WHERE oid >= 16384
-                        UNION ALL SELECT tgname FROM pg_trigger WHERE NOT tgisinternal
+                        UNION ALL SELECT tgname FROM pg_trigger WHERE NOT tgisinternal AND tgtype & 4 <> 0
                         UNION ALL SELECT setconfig::text FROM pg_db_role_setting
                         UNION ALL SELECT proname FROM pg_proc WHERE oid >= 16384 AND prosecdef
                             AND (proowner <> 'outbox_owner'::regrole OR proconfig::text !~ 'search_path=pg_catalog')""")).as("what the page rules out").isEmpty();
