@@ -104,7 +104,7 @@ public final class PostgresReader implements AutoCloseable {
     /** The end of the WAL now. */
     public Optional<Lsn> head() {
         return connection
-                .attempt(open -> Lsn.parse(Sql.text(open, ServerSql.HEAD)))
+                .attempt(open -> Lsn.parse(Sql.text(open, ServerSql.head(capabilities))))
                 .value();
     }
 

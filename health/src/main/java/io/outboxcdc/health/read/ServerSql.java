@@ -19,8 +19,6 @@ final class ServerSql {
     /** An end of the WAL, by the function that a primary has for it. On a standby, it is the replay position. */
     private static final String END = "CASE WHEN pg_is_in_recovery() THEN pg_last_wal_replay_lsn() ELSE %s END";
 
-    static final String HEAD = "SELECT " + END.formatted("pg_current_wal_lsn()") + "::text";
-
     /**
      * Begins a write transaction. A commit must not wait for a standby, because an unavailable standby may be the fault being
      * recorded.
@@ -139,6 +137,10 @@ final class ServerSql {
             """;
 
     private ServerSql() {}
+
+    static String head(Capabilities server) {
+        return "SELECT " + END.formatted(server.position("pg_current_wal_lsn()")) + "::text";
+    }
 
     static String server(Capabilities server) {
         String checkpointed = server.sql(Source.CONTROL_FILE, "(SELECT timeline_id FROM pg_control_checkpoint())", "1");

@@ -33,8 +33,10 @@ class AuroraAndNeonIT extends WatchedDatabase {
 
         assertThat(status()).contains("Relay").doesNotContain("FAILING", "UNKNOWN");
         watch("outbox_monitor", "alert.OutboxRelayVeryLate.for=0s", "alert.OutboxDatabaseUnreadable.for=0s");
-        awaitSample();
-        assertThat(alerts()).isEmpty();
+        for (int sample = 0; sample < 5; sample++) {
+            awaitSample();
+            assertThat(alerts()).isEmpty();
+        }
 
         database.run("INSERT INTO outbox (aggregate_type, aggregate_id, payload, created_at)"
                 + " VALUES ('order', '1', '{}', now() - interval '1 day')");
