@@ -149,11 +149,13 @@ abstract class PipelineContract {
     void aPoisonRowBecomesADeadLetterAndHoldsOnlyItsAggregate() throws Exception {
         UUID poison = outbox.insertUnchecked(
                 OutboxRow.of("No Topic/Ä").key("p1").payload("{\"kept\": 1.10}").eventType("Poisoned"));
-        UUID follower = outbox.insert(OutboxRow.of("poison").key("p1"));
+        UUID follower = outbox.insertUnchecked(OutboxRow.of("No Topic/Ä").key("p1"));
 
-        topics.await("outbox.event.poison", outbox.insert(OutboxRow.of("poison").key("other")), SOON);
-        assertThat(topics.idsOf("outbox.event.poison")).doesNotContain(follower);
+        topics.await("outbox.event.poison", outbox.insert(OutboxRow.of("poison").key("p1")), SOON);
         ConsumerRecord<byte[], byte[]> deadLetter = topics.await("outbox.dead-letter", poison, SOON);
+        assertThat(outbox.number("SELECT count(*) FROM outbox_waiting WHERE event_id = '" + follower + "'"))
+                .isOne();
+        assertThat(topics.idsOf("outbox.dead-letter")).doesNotContain(follower);
         assertThat(deadLetter.key()).isEqualTo("p1".getBytes(UTF_8));
         assertThat(Topics.header(deadLetter, "outbox.error.reason")).matches("[A-Z_]+");
         assertThat(Topics.header(deadLetter, "outbox.error.column")).isEqualTo("aggregate_type");
