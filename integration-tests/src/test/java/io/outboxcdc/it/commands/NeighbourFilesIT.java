@@ -59,7 +59,7 @@ class NeighbourFilesIT {
         List<String> shown = DocumentedBlocks.of(PAGE, "sh").stream()
                 .skip(1)
                 .flatMap(String::lines)
-                .map(command -> command.replaceAll("\\./|\\$PWD/", "")
+                .map(command -> command.replaceAll("\\./|\"\\$PWD\"/", "")
                         .replace("50GB", "SIZE")
                         .replaceFirst(" &$", ""))
                 .toList();

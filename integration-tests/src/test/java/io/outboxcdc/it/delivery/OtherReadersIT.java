@@ -90,7 +90,6 @@ class OtherReadersIT extends WatchedRecovery {
     private Path file(Map<String, String> others) throws IOException {
         PostgresAddress database = pipeline.stack().postgres();
         Map<String, String> settings = ConnectorVariant.shipped("minimal/outbox-connector.json");
-        settings.put("database.hostname", database.host());
         settings.put("database.port", String.valueOf(database.port()));
         settings.put("database.dbname", database.database());
         settings.put("database.password", pipeline.stack().cdcPassword());

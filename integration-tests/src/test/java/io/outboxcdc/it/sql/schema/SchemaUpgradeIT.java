@@ -54,13 +54,13 @@ public class SchemaUpgradeIT extends EachPostgresVersion {
             "outbox.polling_notify",
             "off");
 
-    /** Without the numbering's trigger and exemption, which every upgrade of a relay's outbox adds. */
+    /** Without what every upgrade adds: the triggers that record deletions, and a relay's numbering with its exemption. */
     private static final String EFFECTS = """
             SELECT substring(pg_get_constraintdef(oid) FROM 'CURRENT_USER = .outbox_relay.*(?:true|false)[)]') || convalidated
                 FROM pg_constraint WHERE conname = 'outbox_event_legal'
             UNION ALL SELECT slot_name FROM pg_replication_slots
             UNION ALL SELECT r::text FROM pg_publication_rel r
-            UNION ALL SELECT tgname FROM pg_trigger WHERE NOT tgisinternal AND tgname <> 'outbox_number_at_commit'
+            UNION ALL SELECT tgname FROM pg_trigger WHERE NOT tgisinternal AND tgname !~ '^outbox_(number_at_commit|on_.*)$'
             UNION ALL SELECT line FROM pg_proc, string_to_table(prosrc, chr(10)) AS line
                 WHERE proname = 'outbox_emit' AND line ~ 'content[)] >|emit_message|2147483647'
             ORDER BY 1""";
@@ -183,7 +183,9 @@ public class SchemaUpgradeIT extends EachPostgresVersion {
 
         database.install(released(release));
 
-        assertThat(schema(database, "status").expect(3).at("/outbox/status")).isEqualTo("outdated");
+        // Releases that record versions leave the record of 24_deletions.sql, which they lack.
+        assertThat(schema(database, "status").expect(3).at("/outbox/status"))
+                .isEqualTo(release.equals("0.3.0") ? "outdated" : "incomplete");
     }
 
     public static SqlScripts released(String release) throws IOException {
