@@ -51,16 +51,19 @@ class ConnectorChecksTest {
         "database.dbname=other, .route.topic.replacement=outbox.event.all, true",
         "database.hostname=other, .route.topic.replacement=${routedByValue}, false",
         "database.hostname=other, producer.override.bootstrap.servers=far:9092, false",
+        "database.hostname=${env:HOST}, .route.topic.allow.list=order, false",
         "publication.name=shard, .route.topic.regex=(?<routedByValue>.*), false"
     })
     void anotherDatabasesTopicsAreRefusedUnlessTheyAreAlreadyShared(String source, String route, boolean refused) {
-        ConnectorFacts other = running("far", "slot.name=far", "topic.prefix=far", source, route);
+        String[] address = {"database.hostname=shop", "database.port=5432", "database.dbname=shop"};
+        ConnectorFacts other =
+                running("far", address[0], address[1], address[2], "slot.name=far", "topic.prefix=far", source, route);
 
-        assertThat(findings(Shipped.with(), other))
+        assertThat(findings(Shipped.with(address), other))
                 .filteredOn(Finding::blocksDeployment)
                 .extracting(Finding::code)
                 .isEqualTo(refused ? List.of("route.topic.replacement") : List.of());
-        assertThat(findings(Shipped.with(), other, running("outbox")))
+        assertThat(findings(Shipped.with(address), other, running("outbox", address)))
                 .allMatch(finding -> finding.severity() == Finding.Level.INFO);
     }
 
