@@ -287,8 +287,11 @@ class ExistingOutboxIT extends EachPostgresVersion {
     private List<String> findings(Connection connection) throws SQLException {
         Pipeline pipeline = Pipeline.of(config);
         return Checks.run(pipeline, Facts.none("outbox").with(new CatalogReader(connection).read(pipeline))).stream()
-                .filter(found -> config.containsKey(found.code())
-                        || !found.code().matches("snapshot.mode|publication.autocreate.mode|event.converting.failure.handling.mode"))
+                .filter(
+                        found -> config.containsKey(found.code())
+                                || !found.code()
+                                        .matches(
+                                                "snapshot.mode|publication.autocreate.mode|event.converting.failure.handling.mode"))
                 .filter(found -> found.blocksDeployment()
                         || (found.severity() == Finding.Level.WARNING
                                 && !found.object().matches("server|connector .*")))
