@@ -39,7 +39,10 @@ final class SchemaApplyCommand extends DatabaseCommand {
     @Option(names = "--set", paramLabel = "KEY=VALUE", description = "A setting from sql/README.md; repeatable.")
     private Map<String, String> settings = new TreeMap<>();
 
-    @Option(names = "--only", paramLabel = "PART", description = "outbox, or inbox for a consumer's database.")
+    @Option(
+            names = "--only",
+            paramLabel = "PART",
+            description = "inbox, for a consumer, or outbox (default: as installed, or outbox).")
     private SchemaPlan.@Nullable Part only;
 
     @Option(
@@ -60,7 +63,7 @@ final class SchemaApplyCommand extends DatabaseCommand {
             description = "How long to retry a blocked script (default: 5m).")
     private Duration wait = Duration.ofMinutes(5);
 
-    @Option(names = "--dry-run", description = "List the steps without running or validating the scripts.")
+    @Option(names = "--dry-run", description = "Check a first installation, and list the steps.")
     private boolean dryRun;
 
     @Spec
@@ -76,11 +79,10 @@ final class SchemaApplyCommand extends DatabaseCommand {
             }
             SchemaPlan plan = pipeline.plan(connection, settings, Optional.ofNullable(only), !writers.isEmpty());
             plan.requireNoDowngrade();
-            upgrade.requireCompatibleTable(plan);
-            Logins logins = logins(plan);
+            Logins logins = logins(plan, address);
             new SharedRoles(connection, plan.passed()).requireOwn(plan, logins.changesRoles(connection));
             if (!replacePasswords) {
-                logins.requireNoReplacement(connection, address);
+                logins.requireNoReplacement(connection);
             }
             List<String> loginSteps = logins.plan(connection);
             output.put("scripts", plan.scripts());
@@ -88,22 +90,25 @@ final class SchemaApplyCommand extends DatabaseCommand {
                 output.say("This database has only an inbox. To add an outbox, pass --only outbox.");
             }
             if (dryRun) {
-                SchemaReport.print(plan, output);
+                upgrade.check(plan, logins);
+                SchemaReport.print(plan, _ -> true, output);
                 plan.scripts().forEach(script -> output.say("Would apply " + script + " of " + SchemaVersion.BUNDLED));
                 loginSteps.forEach(step -> output.say("Would " + step));
                 return output.finish("dry-run", 0);
             }
             upgrade.apply(plan, logins);
-            logins.apply(connection, address);
             loginSteps.forEach(step -> output.say("Done: " + step));
-            SchemaReport.print(SchemaPlan.read(connection, plan.names(), Map.of(), Optional.empty(), false), output);
+            SchemaReport.print(
+                    SchemaPlan.read(connection, plan.names(), Map.of(), Optional.empty(), false),
+                    plan::changes,
+                    output);
             return output.finish("applied", 0);
         } catch (SQLException e) {
             throw new OperationException(address, e, "See sql/README.md#without-a-superuser.");
         }
     }
 
-    private Logins logins(SchemaPlan plan) {
+    private Logins logins(SchemaPlan plan, DatabaseAddress address) {
         boolean hasPasswords = setPasswords || replacePasswords;
         if (!plan.includesOutbox() && (hasPasswords || !writers.isEmpty())) {
             throw new UsageError(
@@ -111,7 +116,7 @@ final class SchemaApplyCommand extends DatabaseCommand {
         }
         Logins logins = new Logins(plan.names(), writers);
         if (hasPasswords) {
-            List<String> unset = logins.readPasswords(Invocation.environment(command));
+            List<String> unset = logins.readPasswords(Invocation.environment(command), address);
             if (!unset.isEmpty()) {
                 output.say("Leaving the logins of these unset variables unchanged: " + String.join(", ", unset) + ".");
             }

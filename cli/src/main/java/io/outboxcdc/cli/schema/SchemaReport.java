@@ -7,13 +7,14 @@ import io.outboxcdc.operations.schema.SchemaVersion;
 
 import java.util.LinkedHashMap;
 import java.util.Map;
+import java.util.function.Predicate;
 
 /** Prints the versions and settings of a pipeline's schema. */
 final class SchemaReport {
 
     private SchemaReport() {}
 
-    static void print(SchemaPlan plan, CommandOutput output) {
+    static void print(SchemaPlan plan, Predicate<String> showsSetting, CommandOutput output) {
         output.put("name", plan.names().name());
         output.put("availableVersion", SchemaVersion.BUNDLED.toString());
         output.put("settings", plan.settings());
@@ -22,7 +23,9 @@ final class SchemaReport {
         print("inbox", plan.inbox(), output);
         plan.settings().forEach((key, value) -> {
             String before = plan.installed().getOrDefault(key, value);
-            output.say("  " + key + "=" + value + (before.equals(value) ? "" : " (installed: " + before + ")"));
+            if (showsSetting.test(key)) {
+                output.say("  " + key + "=" + value + (before.equals(value) ? "" : " (installed: " + before + ")"));
+            }
         });
         if ("off".equals(plan.settings().get("outbox.replication"))
                 && "off".equals(plan.settings().get("outbox.polling"))) {
@@ -37,6 +40,8 @@ final class SchemaReport {
         installation.version().ifPresent(version -> json.put("version", version.toString()));
         json.put("pending", installation.pending());
         output.put(part, json);
-        output.say("  " + installation + ".");
+        if (installation.exists() || part.equals("outbox")) {
+            output.say("  " + installation + ".");
+        }
     }
 }

@@ -30,7 +30,7 @@ final class SchemaStatusCommand extends DatabaseCommand {
         DatabaseAddress address = database.address();
         try (Connection connection = address.connect()) {
             SchemaPlan plan = pipeline.plan(connection, Map.of(), Optional.empty(), false);
-            SchemaReport.print(plan, output);
+            SchemaReport.print(plan, _ -> true, output);
             output.say(
                     switch (plan.state()) {
                         case CURRENT ->

@@ -6,10 +6,10 @@ import io.outboxcdc.pipeline.postgres.Sql;
 import io.outboxcdc.pipeline.postgres.SqlErrors;
 import io.outboxcdc.sql.PipelineNames;
 import io.outboxcdc.sql.TableName;
-import org.postgresql.PGConnection;
 
 import java.sql.Connection;
 import java.sql.SQLException;
+import java.sql.Savepoint;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Locale;
@@ -28,7 +28,7 @@ public final class Logins {
 
     private final PipelineNames names;
     private final List<String> writers;
-    private final Map<String, String> passwords = new TreeMap<>();
+    private final Map<String, Password> passwords = new TreeMap<>();
 
     public Logins(PipelineNames names, List<String> writers) {
         this.names = names;
@@ -47,7 +47,7 @@ public final class Logins {
      *
      * @return the variables that are unset or empty
      */
-    public List<String> readPasswords(Map<String, String> environment) {
+    public List<String> readPasswords(Map<String, String> environment, DatabaseAddress address) {
         List<String> missing = new ArrayList<>();
         for (String kind : List.of("cdc", "monitor", "maintenance", "recovery")) {
             String variable =
@@ -60,7 +60,7 @@ public final class Logins {
                         variable + " has a password from the manual or the demo, which anyone can read."
                                 + " Choose another, as with: openssl rand -hex 16. Nothing was changed.");
             } else {
-                passwords.put(names.role(kind), password);
+                passwords.put(names.role(kind), new Password(address, names.role(kind), password));
             }
         }
         if (passwords.isEmpty()) {
@@ -85,10 +85,10 @@ public final class Logins {
     }
 
     /** Fails if a login has another password, since whatever uses it could no longer reconnect. */
-    public void requireNoReplacement(Connection connection, DatabaseAddress address) throws SQLException {
+    public void requireNoReplacement(Connection connection) throws SQLException {
         List<String> replaced = new ArrayList<>();
-        for (Map.Entry<String, String> login : passwords.entrySet()) {
-            if (new CurrentPassword(address, login.getKey()).differsFrom(connection, login.getValue())) {
+        for (Map.Entry<String, Password> login : passwords.entrySet()) {
+            if (login.getValue().replacesAnother(connection)) {
                 replaced.add(login.getKey());
             }
         }
@@ -105,26 +105,23 @@ public final class Logins {
         return !passwords.isEmpty() || !newWriters(connection).isEmpty();
     }
 
-    /** Fails with the statements for an administrator, if the login may not manage these roles */
-    public void apply(Connection connection, DatabaseAddress address) throws SQLException {
+    /** Runs in the caller's transaction. Fails with the statements for an administrator, if the login may not manage these roles. */
+    void apply(Connection connection) throws SQLException {
+        Savepoint before = connection.setSavepoint();
         try {
             grantAndSetPasswords(connection);
         } catch (SQLException e) {
             if (!SqlErrors.lacksPrivilege(e)) {
                 throw e;
             }
-            passwords
-                    .entrySet()
-                    .removeIf(login -> new CurrentPassword(address, login.getKey()).isProvenToBe(login.getValue()));
-            List<String> steps = forAdministrator(connection);
-            if (steps.isEmpty()) {
-                return;
+            connection.rollback(before);
+            if (!passwords.values().removeIf(Password::isProvenToBeSet)) {
+                throw new OperationException(
+                        "This login may not manage the pipeline's roles. Ask an administrator to run this in psql:\n"
+                                + String.join("\n", forAdministrator(connection)),
+                        e);
             }
-            throw new OperationException(
-                    "The schema is installed, but this login may not manage the pipeline's roles. "
-                            + "To finish, ask an administrator to run this in psql:\n"
-                            + String.join("\n", steps),
-                    e);
+            apply(connection);
         }
     }
 
@@ -148,11 +145,10 @@ public final class Logins {
         for (String statement : missingLogins(connection)) {
             Sql.execute(connection, statement);
         }
-        for (Map.Entry<String, String> login : passwords.entrySet()) {
-            // The driver sends only a hash, so the password cannot reach the server's log.
-            connection
-                    .unwrap(PGConnection.class)
-                    .alterUserPassword(login.getKey(), login.getValue().toCharArray(), null);
+        // Neon accepts only plain text.
+        boolean plain = exists(connection, "neon_superuser");
+        for (Password password : passwords.values()) {
+            password.set(connection, plain);
         }
     }
 

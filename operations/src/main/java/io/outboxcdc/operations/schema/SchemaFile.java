@@ -65,6 +65,15 @@ public record SchemaFile(PipelineNames names, Map<String, String> settings) {
         return spelled;
     }
 
+    /** All installation scripts, with these names and settings. */
+    public SqlScripts scripts() {
+        SqlScripts scripts = SqlScripts.bundled().named(names);
+        for (Map.Entry<String, String> setting : settings.entrySet()) {
+            scripts = scripts.with(setting.getKey(), setting.getValue());
+        }
+        return scripts;
+    }
+
     public String text() {
         StringBuilder text = new StringBuilder("""
                 # Read by outboxctl schema. You can add script settings, such as outbox.partition_by=day: see sql/README.md.

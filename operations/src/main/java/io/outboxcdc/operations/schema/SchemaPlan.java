@@ -3,6 +3,7 @@ package io.outboxcdc.operations.schema;
 import io.outboxcdc.pipeline.operation.OperationException;
 import io.outboxcdc.pipeline.postgres.Sql;
 import io.outboxcdc.sql.PipelineNames;
+import io.outboxcdc.sql.SqlScripts;
 import io.outboxcdc.sql.internal.Poolers;
 import io.outboxcdc.sql.internal.task.SqlTransactions;
 
@@ -32,6 +33,10 @@ public record SchemaPlan(
     private static final String POLLING = "outbox.polling";
     private static final String REPLICATION = "outbox.replication";
 
+    /** The scripts that do nothing while their setting is off. */
+    static final Map<String, String> OPTIONAL_SCRIPTS =
+            Map.of("60_table_free.sql", "outbox.table_free", "65_polling.sql", POLLING);
+
     /** The two independent parts of the schema. */
     public enum Part {
         OUTBOX,
@@ -42,7 +47,7 @@ public record SchemaPlan(
      * Plans the installation or upgrade of the outbox and the inbox, and changes nothing.
      *
      * @param connection in auto-commit mode
-     * @param only if empty, both parts, except in a consumer's database or where the inbox's table name or roles are taken
+     * @param only if empty, the parts that are installed, or else the outbox
      * @param hasWriters whether an application is to write events here, so that this is not only a consumer's database
      */
     public static SchemaPlan read(
@@ -93,11 +98,19 @@ public record SchemaPlan(
         if (only.map(Part.OUTBOX::equals).orElse(hasWriters || outbox.exists() || !inbox.exists())) {
             scripts.addAll(reader.scripts(names.outbox(), relay));
         }
-        boolean inboxFits = reader.isUnused(names.inbox())
-                && new SharedRoles(reader.connection(), passed)
-                        .otherDatabases(names.inboxRole("owner"))
-                        .isEmpty();
-        if (only.map(Part.INBOX::equals).orElse(inbox.exists() || inboxFits)) {
+        for (Map.Entry<String, String> optional : OPTIONAL_SCRIPTS.entrySet()) {
+            String setting = optional.getValue();
+            String value = Sql.text(
+                    reader.connection(),
+                    "SELECT coalesce(?, nullif(current_setting(?, true), ''), ?, 'off')",
+                    passed.get(setting),
+                    setting,
+                    installed.get(setting));
+            if (value.equalsIgnoreCase("off")) {
+                scripts.remove(optional.getKey());
+            }
+        }
+        if (only.map(Part.INBOX::equals).orElse(inbox.exists())) {
             scripts.add(SchemaReader.INBOX_SCRIPT);
         }
         return new SchemaPlan(names, outbox, inbox, scripts, installed, passed);
@@ -106,6 +119,10 @@ public record SchemaPlan(
     /** The state of the part that most needs attention. A part that is not installed counts only if neither is. */
     public Installation.State state() {
         return outbox.state().compareTo(inbox.state()) > 0 ? outbox.state() : inbox.state();
+    }
+
+    SqlScripts sql() {
+        return new SchemaFile(names, passed).scripts().only(scripts.toArray(String[]::new));
     }
 
     public boolean includesOutbox() {
@@ -117,6 +134,11 @@ public record SchemaPlan(
         Map<String, String> settings = new TreeMap<>(installed);
         settings.putAll(passed);
         return settings;
+    }
+
+    /** Whether a setting gets a value that it does not have yet. */
+    public boolean changes(String setting) {
+        return passed.containsKey(setting) && !passed.get(setting).equals(installed.get(setting));
     }
 
     /** Fails if the installed schema is newer than this release, whose functions could delete rows that the newer one protects. */

@@ -28,7 +28,8 @@ import static io.outboxcdc.sql.internal.task.store.SupportingTable.UPKEEP;
 /** Reads the installed version and settings. Releases before 0.4.0 recorded neither, and are recognized by their objects. */
 public record SchemaReader(Connection connection) {
 
-    static final String TABLE_SCRIPT = "20_outbox.sql";
+    static final String ROLES_SCRIPT = "10_roles.sql";
+    private static final String TABLE_SCRIPT = "20_outbox.sql";
     static final String SLOT_SCRIPT = "40_slot.sql";
     static final String INBOX_SCRIPT = "70_inbox.sql";
     private static final String RULES_SCRIPT = "15_event_rules.sql";
@@ -83,7 +84,9 @@ public record SchemaReader(Connection connection) {
         String recorded = has(records, "given")
                 ? "coalesce((SELECT settings FROM " + records.sql() + " ORDER BY applied_at DESC LIMIT 1), '{}')"
                 : "'{}'";
-        String query = quoted(names, RULES_SCRIPT, "$settings$").replace("$1", recorded);
+        String script = String.join(
+                "", SqlScripts.bundled().named(names).only(RULES_SCRIPT).texts().values());
+        String query = script.split("\\$settings\\$", -1)[1].replace("$1", recorded);
         if (lostRegistry) {
             query = query.replaceFirst("(?<=publication_name FROM ).*(?=, regexp_replace)", SLOTS_BY_PUBLICATION);
         }
@@ -112,20 +115,6 @@ public record SchemaReader(Connection connection) {
                 .toList();
     }
 
-    /** Runs the check of script 20 on a table that the scripts have not installed. */
-    void checkExistingTable(PipelineNames names) throws SQLException {
-        if (!isUnused(names.outbox()) && !hasRegistry(names.outbox())) {
-            Sql.execute(connection, "DO $shape$" + quoted(names, TABLE_SCRIPT, "$shape$") + "$shape$");
-        }
-    }
-
-    /** The text between a script's dollar quotes. */
-    private static String quoted(PipelineNames names, String script, String quote) {
-        String text = String.join(
-                "", SqlScripts.bundled().named(names).only(script).texts().values());
-        return text.split(Pattern.quote(quote), -1)[1];
-    }
-
     boolean isPublishedByRelay(TableName table) throws SQLException {
         return has(table, "seq")
                 && Sql.isTrue(
@@ -139,10 +128,6 @@ public record SchemaReader(Connection connection) {
         return OutboxStore.probe(connection, table, SHARD).has("batch")
                 && !isPublishedByRelay(table)
                 && hasPublication(table);
-    }
-
-    boolean isUnused(TableName name) throws SQLException {
-        return Sql.isTrue(connection, "SELECT to_regclass(?) IS NULL", name.sql());
     }
 
     boolean hasPublication(TableName table) throws SQLException {
@@ -174,7 +159,7 @@ public record SchemaReader(Connection connection) {
         return switch (script) {
             // These two scripts record no version, because other roles may apply them. Later scripts fail if they were
             // skipped.
-            case "10_roles.sql", SLOT_SCRIPT -> false;
+            case ROLES_SCRIPT, SLOT_SCRIPT -> false;
             case "30_publication.sql" ->
                 hasRegistry(table) && Sql.isTrue(connection, "SELECT count(*) > 0 FROM " + SLOT.sql(table));
             case "60_table_free.sql" -> source(table.related("emit")).isPresent();

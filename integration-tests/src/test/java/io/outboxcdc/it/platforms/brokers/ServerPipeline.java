@@ -92,7 +92,8 @@ final class ServerPipeline implements AutoCloseable {
         useRouter(build);
         for (String arguments : List.of(
                 "init . --name billing --schema Shop --inbox-table public.inbox --broker " + broker.name,
-                "schema apply . --set-passwords")) {
+                "schema apply . --set-passwords",
+                "schema apply . --only inbox")) {
             Shell.run("cd '%s' && '%s/outboxctl' %s".formatted(folder, build, arguments), environment);
         }
         Files.writeString(

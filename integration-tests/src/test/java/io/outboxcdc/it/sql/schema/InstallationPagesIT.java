@@ -117,6 +117,7 @@ class InstallationPagesIT extends EachPostgresVersion {
         String settings = "SELECT (name, setting) FROM pg_settings WHERE source !~ 'session|client' ORDER BY 1";
         List<String> before = database.query(settings);
         apply(List.of("DB", "MONITOR", "MAINTENANCE", "RECOVERY"));
+        schema(database, "apply", "--only=inbox").expect(0);
         String review =
                 DocumentedBlocks.text(PAGE).split("## " + REVIEW + "\n", 2)[1].split("\n## ", 2)[0];
 
@@ -153,6 +154,7 @@ class InstallationPagesIT extends EachPostgresVersion {
     @ValueSource(booleans = {false, true})
     void theFirstCommandInstallsTheOutboxAgainAfterARemoval(boolean withoutRoles) throws Exception {
         apply(List.of("DB"), "--writer=shop_app");
+        schema(database, "apply", "--only=inbox").expect(0);
         uninstall();
         if (withoutRoles) {
             psql(dropRoles(), 0);
@@ -191,7 +193,7 @@ class InstallationPagesIT extends EachPostgresVersion {
         }
         psql(dropRoles(), 0);
 
-        assertThat(database.query(ROLES)).containsExactly("inbox_consumer", "inbox_owner");
+        assertThat(database.query(ROLES)).isEmpty();
         assertThat(database.query("SELECT id FROM outbox")).hasSize(1);
     }
 

@@ -142,7 +142,7 @@ class SchemaCommandIT extends EachPostgresVersion {
                 SqlScripts.bundled().only(ScriptFolder.all().subList(0, applied).toArray(String[]::new)));
         assertThat(schema(database, "status").expect(3).at("/status")).isEqualTo("incomplete");
 
-        assertThat(schema(database, "apply").expect(0).at("/inbox/status")).isEqualTo("current");
+        assertThat(schema(database, "apply").expect(0).at("/outbox/status")).isEqualTo("current");
 
         database.run("SET ROLE outbox_writer", Events.INSERT, "RESET ROLE");
         assertThat(database.insertsInSlot()).isOne();
@@ -175,6 +175,8 @@ class SchemaCommandIT extends EachPostgresVersion {
                     .filter(line -> line.matches("(CREATE|ALTER|GRANT) .*"))
                     .toArray(String[]::new));
         }
+
+        schema(environment, "apply", "--writer=app").expect(0);
 
         schema(database, "status").expect(0);
         database.runAs("outbox_maintenance", "CALL outbox_maintain()");

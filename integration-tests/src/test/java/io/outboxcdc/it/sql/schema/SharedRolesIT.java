@@ -123,10 +123,10 @@ class SharedRolesIT {
     }
 
     @Test
-    void anOutboxBesideAnotherDatabasesInboxGetsNoInbox() throws Exception {
-        apply(billing, "--only inbox").expect(0);
-
+    void aProducerLeavesTheInboxToItsFirstConsumer() throws Exception {
         apply(shop, "--writer shop_app").expect(0);
+
+        apply(billing, "--only inbox").expect(0);
 
         assertThat(shop.one("SELECT to_regclass('inbox')")).isEqualTo("null");
     }
@@ -136,6 +136,8 @@ class SharedRolesIT {
         apply(shop, "--writer shop_app --set-passwords").expect(0);
         apply(billing, "--writer billing_app --set slot_name=second --set shared_roles=on")
                 .expect(0);
+        apply(shop, "--only inbox").expect(0);
+        apply(billing, "--only inbox --set shared_roles=on").expect(0);
         shop.run("GRANT inbox_consumer TO shop_app, billing_app");
         billing.runAs("billing_app", WRITE, "INSERT INTO inbox VALUES ('mail', 'm1')");
         assertThat(apply(billing, "").expect(0).everything()).contains("own_roles.sql");

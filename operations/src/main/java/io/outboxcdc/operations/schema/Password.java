@@ -2,14 +2,16 @@ package io.outboxcdc.operations.schema;
 
 import io.outboxcdc.pipeline.postgres.DatabaseAddress;
 import io.outboxcdc.pipeline.postgres.Sql;
+import org.postgresql.PGConnection;
 import org.postgresql.util.PasswordUtil;
 
 import java.sql.Connection;
 import java.sql.SQLException;
+import java.sql.Statement;
 import java.util.Base64;
 
-/** Compares a password with the one that a role has now. */
-record CurrentPassword(DatabaseAddress address, String role) {
+/** The password that a role is to have. */
+record Password(DatabaseAddress address, String role, String text) {
 
     private static final String HASH = "SELECT rolpassword FROM pg_authid WHERE rolname = ? AND rolpassword <> ''";
 
@@ -19,12 +21,12 @@ record CurrentPassword(DatabaseAddress address, String role) {
             FROM pg_roles WHERE rolname = ?""";
 
     /** Whether the role has another password. Only a superuser can read it, so for anyone else a failed login decides. */
-    boolean differsFrom(Connection connection, String password) throws SQLException {
+    boolean replacesAnother(Connection connection) throws SQLException {
         if (!Sql.isTrue(connection, "SELECT has_table_privilege('pg_catalog.pg_authid', 'SELECT')")) {
-            return Sql.isTrue(connection, IN_USE, role) && !logsIn(password);
+            return Sql.isTrue(connection, IN_USE, role) && !logsIn(text);
         }
         for (String hash : Sql.texts(connection, HASH, role)) {
-            if (!hash.equals(hashedLike(hash, password))) {
+            if (!hash.equals(hashedLike(hash))) {
                 return true;
             }
         }
@@ -32,18 +34,35 @@ record CurrentPassword(DatabaseAddress address, String role) {
     }
 
     /** A login alone proves nothing if the server trusts this host. */
-    boolean isProvenToBe(String password) {
-        return logsIn(password) && !logsIn(password + "-other");
+    boolean isProvenToBeSet() {
+        return logsIn(text) && !logsIn(text + "-other");
     }
 
-    private String hashedLike(String hash, String password) throws SQLException {
+    /** Unless {@code plain} is set, the driver sends only a hash, so that the password cannot reach the server's log. */
+    void set(Connection connection, boolean plain) throws SQLException {
+        PGConnection driver = connection.unwrap(PGConnection.class);
+        if (!plain) {
+            driver.alterUserPassword(role, text.toCharArray(), null);
+            return;
+        }
+        try (Statement statement = connection.createStatement()) {
+            statement.execute("ALTER ROLE " + role + " PASSWORD '" + driver.escapeLiteral(text) + "'");
+        }
+    }
+
+    @Override
+    public String toString() {
+        return "the password of " + role;
+    }
+
+    private String hashedLike(String hash) throws SQLException {
         if (hash.startsWith("md5")) {
-            return PasswordUtil.encodePassword(role, password.toCharArray(), "md5");
+            return PasswordUtil.encodePassword(role, text.toCharArray(), "md5");
         }
         // SCRAM-SHA-256$ITERATIONS:SALT$STORED_KEY:SERVER_KEY
         String[] parts = hash.split("[$:]", -1);
         return PasswordUtil.encodeScramSha256(
-                password.toCharArray(),
+                text.toCharArray(),
                 Integer.parseInt(parts[1]),
                 Base64.getDecoder().decode(parts[2]));
     }
