@@ -92,7 +92,8 @@ public final class VerifyReport implements FindingSink {
 
     private static boolean isChecked(Kind kind, VerifyResult result) {
         return switch (kind) {
-            case OUT_OF_ORDER -> !(result.order() instanceof OrderSource.None);
+            case OUT_OF_ORDER ->
+                !(result.order() instanceof OrderSource.None) || result.tally().count(kind) > 0;
             case UNKNOWN -> result.everyRow();
             default -> true;
         };

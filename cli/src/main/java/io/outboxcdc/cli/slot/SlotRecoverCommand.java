@@ -236,7 +236,9 @@ final class SlotRecoverCommand extends PipelineCommand {
         task.awaitList();
         output.say("Verifying.");
         VerifyReport findings = new VerifyReport();
-        VerifyResult result = planner.verify(findings).withAtLeast(Kind.NOT_RETAINED, plan.skippedUnproven());
+        VerifyResult result = planner.verify(findings)
+                .withAtLeast(Kind.NOT_RETAINED, plan.skippedUnproven())
+                .withAtLeast(Kind.OUT_OF_ORDER, plan.late());
         if (!plan.action().replays()) {
             report.checkpoint(planner.checkpoints());
         }

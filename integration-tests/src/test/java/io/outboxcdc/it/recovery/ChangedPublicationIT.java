@@ -4,6 +4,7 @@ import com.fasterxml.jackson.databind.JsonNode;
 import io.outboxcdc.it.fixture.ConnectCalls;
 import io.outboxcdc.it.fixture.ConnectorVariant;
 import io.outboxcdc.it.fixture.OperatedPipeline;
+import io.outboxcdc.it.fixture.OutboxTable;
 import io.outboxcdc.it.fixture.Outboxctl;
 import io.outboxcdc.it.fixture.PrintedAdvice;
 import io.outboxcdc.it.fixture.TestMonitors;
@@ -15,6 +16,7 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.ValueSource;
 
 import java.nio.file.Path;
@@ -24,6 +26,7 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.UUID;
+import java.util.function.Function;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 
@@ -44,6 +47,7 @@ class ChangedPublicationIT extends OperatedPipeline {
 
     private final String type = "t" + UUID.randomUUID().toString().substring(0, 8);
     private final List<UUID> written = new ArrayList<>();
+    private Function<UUID, String> aggregate = UUID::toString;
 
     @BeforeAll
     static void deploy() throws Exception {
@@ -60,7 +64,7 @@ class ChangedPublicationIT extends OperatedPipeline {
     /** A recovery's verdict covers the whole table, including the duplicates that another test has caused. */
     @BeforeEach
     void emptyTables() throws SQLException {
-        outbox.execute("TRUNCATE own, outbox");
+        outbox.execute(OutboxTable.ofDeliveredRows("TRUNCATE own, outbox"));
     }
 
     @ParameterizedTest
@@ -77,6 +81,22 @@ class ChangedPublicationIT extends OperatedPipeline {
         assertThat(status.path("status").asText()).isEqualTo("failing");
         obey(status.path("cause").asText());
         run(0, "status --connector " + name);
+    }
+
+    @ParameterizedTest
+    @CsvSource({"outbox, true, 3, not-clean", "own, true, 3, not-clean", "outbox, false, 0, clean"})
+    void aRecoveryIsNotCleanIfALaterEventOfTheAggregateHasOvertakenAReplayedOne(
+            String name, boolean oneAggregate, int exitCode, String verdict) throws Exception {
+        aggregate = oneAggregate ? id -> "42" : UUID::toString;
+        deliver(name);
+        skipTwoEvents(name);
+        deliver(name);
+
+        JsonNode report = json(exitCode, "slot recover --yes --connector " + name);
+
+        assertThat(report.path("verdict").asText()).isEqualTo(verdict);
+        assertThat(report.path("lost").asLong()).isZero();
+        assertThat(arrived()).containsAll(written);
     }
 
     @Test
@@ -197,8 +217,8 @@ class ChangedPublicationIT extends OperatedPipeline {
     private String insert(String table) {
         UUID id = UUID.randomUUID();
         written.add(id);
-        return "INSERT INTO %s (id, aggregate_type, aggregate_id, payload) VALUES ('%s', '%s', '%2$s', '{}')"
-                .formatted(table, id, type);
+        return "INSERT INTO %s (id, aggregate_type, aggregate_id, payload) VALUES ('%s', '%s', '%s', '{}')"
+                .formatted(table, id, type, aggregate.apply(id));
     }
 
     private List<UUID> arrived() {

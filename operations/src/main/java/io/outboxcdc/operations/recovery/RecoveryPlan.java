@@ -104,6 +104,11 @@ public record RecoveryPlan(
         return skipsUncertainRows() ? unproven() : 0;
     }
 
+    /** The replayed events that arrive after a later one. A verification cannot see that, because reinserted rows commit again. */
+    public long late() {
+        return rehearsal.map(each -> each.account().late()).orElse(0L);
+    }
+
     private long unproven() {
         return rehearsal.map(each -> each.account().unproven()).orElse(0L);
     }

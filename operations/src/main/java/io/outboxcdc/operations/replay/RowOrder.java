@@ -35,6 +35,9 @@ public record RowOrder(
     /** The order of reinsertion. Only a redrive sets {@code turn}. */
     public static final String COLUMNS = "turn, " + ORIGINAL;
 
+    /** The reverse of {@link #COLUMNS}. */
+    public static final String NEWEST_FIRST = COLUMNS.replace(",", " DESC,") + " DESC";
+
     /**
      * SQL for the table's creation time, taken from its system columns, which never change. An older row comes from a dump, which
      * restores tables in any order.

@@ -10,9 +10,10 @@ import java.util.Map;
  * @param skipped the number of rows for each reason that applies to any
  * @param reused the ids of published events under which Kafka already has another event
  * @param unproven the rows whose only records may be those of earlier rows
+ * @param late the published events that a later event of their aggregate has overtaken
  */
-public record Account(Map<SkipReason, Long> skipped, ReusedIds reused, long unproven) {
+public record Account(Map<SkipReason, Long> skipped, ReusedIds reused, long unproven, long late) {
     public static Account empty() {
-        return new Account(Map.of(), new ReusedIds(), 0);
+        return new Account(Map.of(), new ReusedIds(), 0, 0);
     }
 }

@@ -22,7 +22,8 @@ record EvidenceTables(Connection connection) {
     static final String LETTER_IDS = "SELECT id FROM pg_temp.evidence WHERE kind = 'DEAD_LETTER'";
 
     private static final String CREATE = """
-            DROP TABLE IF EXISTS pg_temp.evidence, pg_temp.pending_id, pg_temp.settled_id, pg_temp.reused_id, pg_temp.unproven_id CASCADE;
+            DROP TABLE IF EXISTS pg_temp.evidence, pg_temp.pending_id, pg_temp.settled_id, pg_temp.reused_id, pg_temp.unproven_id,
+                pg_temp.removable_id CASCADE;
             CREATE TEMPORARY TABLE evidence (
                 id text,
                 kind text,            -- RECORD, DEAD_LETTER, VERIFIED, IN_SLOT or FILTERED; none of them is a gap
@@ -38,6 +39,8 @@ record EvidenceTables(Connection connection) {
             CREATE TEMPORARY TABLE settled_id (id text);
             -- The events with a record that may be that of an earlier row. It is no evidence, and they are pending too.
             CREATE TEMPORARY TABLE unproven_id (id text);
+            -- The events that may have been delivered, with records that Kafka has removed since.
+            CREATE TEMPORARY TABLE removable_id (id text);
             CREATE TEMPORARY TABLE reused_id (id text)""";
 
     /** The EXISTS saves reading the surveyed rows if every route accepts every record. */

@@ -57,6 +57,16 @@ final class QueueReduction {
 
     private static final String DUPLICATES = """
             SELECT count(*) FROM queued WHERE EXISTS (SELECT FROM pg_temp.delivery WHERE id = queued.id AND replays >= queued.replays)""";
+
+    /** Counts the missing events that a delivered one of their aggregate follows. Consumers that deduplicate get them late. */
+    private static final String OVERTAKEN = """
+            SELECT count(*) FROM (
+                SELECT id, bool_or(delivered.id IS NOT NULL) OVER (PARTITION BY aggregate_type, aggregate_id ORDER BY %s) AS overtaken
+                FROM queued LEFT JOIN (SELECT DISTINCT id FROM pg_temp.delivery) AS delivered USING (id)) AS event
+            WHERE overtaken AND NOT EXISTS (
+                SELECT FROM (SELECT id FROM pg_temp.evidence UNION ALL TABLE pg_temp.unproven_id UNION ALL TABLE pg_temp.removable_id) AS known
+                WHERE known.id = event.id)""".formatted(RowOrder.NEWEST_FIRST);
+
     private static final String UNPROVEN =
             " FROM queued WHERE id IN (TABLE pg_temp.unproven_id EXCEPT SELECT id FROM pg_temp.evidence)";
     private static final String REUSED = "SELECT id FROM pg_temp.reused_id WHERE id IN (SELECT id FROM queued)";
@@ -96,10 +106,12 @@ final class QueueReduction {
         if (reusable) {
             Sql.forEach(connection, REUSED, row -> reused.add(row.getString("id")));
         }
+        long duplicates = Sql.number(connection, DUPLICATES);
+        long late = duplicates > 0 ? Sql.number(connection, OVERTAKEN) : 0;
         Selected selected = new Selected(
                 queue,
-                Sql.number(connection, DUPLICATES) + (skipsUnproven ? 0 : unproven),
-                new Account(skipped, reused, unproven),
+                duplicates + (skipsUnproven ? 0 : unproven),
+                new Account(skipped, reused, unproven, late),
                 absent,
                 letters,
                 OlderRows.inQueue(scope),

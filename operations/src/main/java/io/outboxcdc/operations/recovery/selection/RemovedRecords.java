@@ -49,6 +49,7 @@ import java.util.stream.Stream;
  *   <li>{@code cleanup}: for each aggregate type, whether its topics use compaction, and up to when records may have expired.
  *   <li>{@code hold_copy}: a copy of the hold tables, which list dead letters and the events that wait for them.
  *   <li>{@code settled_id}: the delivered events that the recovery's final verification must not look for.
+ *   <li>{@code removable_id}: the {@code UNCERTAIN} events, whose replay may be a duplicate and not a late arrival.
  * </ul>
  *
  * @param audit the conditions of {@link AuditEvidence} for a {@link #ROW}
@@ -76,7 +77,7 @@ record RemovedRecords(
                 SELECT at, bool_or(is_witness) OVER later AS superseded, max(commit_time) FILTER (WHERE is_witness) OVER later AS delivered_until
                 FROM (SELECT queued.*, witness.at IS NOT NULL AS is_witness FROM queued LEFT JOIN witness ON witness.at = queued.at
                       WHERE coalesce(queued.aggregate_id, '') IN (SELECT coalesce(aggregate_id, '') FROM witness)) AS event
-                WINDOW later AS (PARTITION BY aggregate_type, aggregate_id ORDER BY %s DESC))
+                WINDOW later AS (PARTITION BY aggregate_type, aggregate_id ORDER BY %s))
             SELECT queued.*,
                 superseded,      -- a later event of its aggregate is a witness; NULL means no
                 delivered_until, -- the last commit time of those witnesses
@@ -85,7 +86,7 @@ record RemovedRecords(
                 CASE WHEN cleanup.aggregate_type IS NULL THEN false ELSE compacted END AS topic_uses_compaction -- NULL means unknown
             FROM queued LEFT JOIN witnessed USING (at) LEFT JOIN pg_temp.cleanup ON cleanup.aggregate_type = queued.aggregate_type
             WHERE NOT EXISTS (SELECT FROM pg_temp.evidence WHERE id = queued.id)
-              AND NOT EXISTS (SELECT FROM pg_temp.pending_id WHERE id = queued.id)""".formatted(RowOrder.COLUMNS.replace(",", " DESC,"));
+              AND NOT EXISTS (SELECT FROM pg_temp.pending_id WHERE id = queued.id)""".formatted(RowOrder.NEWEST_FIRST);
 
     /** A row without facts is missing. {@code OFFSET 0} keeps the planner from evaluating the facts twice. */
     private static final String EXPLAIN = """
@@ -126,6 +127,8 @@ record RemovedRecords(
         }
         // The final verification omits the settled ids.
         Sql.execute(connection, "INSERT INTO pg_temp.settled_id SELECT id" + from(groups, Set.of(SkipReason.PASSED)));
+        Sql.execute(
+                connection, "INSERT INTO pg_temp.removable_id SELECT id" + from(groups, Set.of(SkipReason.UNCERTAIN)));
         Sql.execute(connection, "DELETE FROM queued WHERE at IN (SELECT at" + from(groups, skips) + ")");
         Sql.execute(connection, SETTLE_COMPACTABLE);
         Sql.execute(connection, "DROP TABLE pg_temp.explained; DROP VIEW pg_temp.absent_row");
