@@ -47,6 +47,7 @@
     <module>dist</module>
     <module>integration-tests/test-evidence</module>
     <module>integration-tests/property-seed</module>
+    <module>integration-tests/bench</module>
     <module>integration-tests/debezium-router-tests</module>
     <module>integration-tests/spring-boot-tests</module>
     <module>integration-tests</module>
@@ -181,7 +182,7 @@
     <!-- Test sources get Error Prone only with -Pci and -Pfull. -->
     <error-prone.tests>-proc:none</error-prone.tests>
     <!-- InlineFormatString would forbid named SQL statements that are used once. -->
-    <error-prone.with-nullness>-Xplugin:ErrorProne -Xep:InlineFormatString:OFF -Xep:NullAway:ERROR -XepOpt:NullAway:OnlyNullMarked=true -XepExcludedPaths:.*/generated-sources/.*</error-prone.with-nullness>
+    <error-prone.with-nullness>-Xplugin:ErrorProne -Xep:InlineFormatString:OFF -Xep:NullAway:ERROR -XepOpt:NullAway:OnlyNullMarked=true -XepExcludedPaths:.*/generated-(test-)?sources/.*</error-prone.with-nullness>
     <error-prone.without-nullness>-Xplugin:ErrorProne -Xep:InlineFormatString:OFF -Xep:NullAway:OFF -XepOpt:NullAway:OnlyNullMarked=true</error-prone.without-nullness>
     <error-prone.version>2.54.0</error-prone.version>
     <nullaway.version>0.14.4</nullaway.version>

@@ -10,7 +10,7 @@
 
   <artifactId>outbox-demo</artifactId>
   <name>Outbox CDC: demo</name>
-  <description>Adds demo, up, consume and bench to outboxctl, and completes its class path in cli/target/lib.</description>
+  <description>Adds demo, up and consume to outboxctl, and completes its class path in cli/target/lib.</description>
 
   <properties>
     <program.skip>false</program.skip>
@@ -23,10 +23,6 @@
     <dependency>
       <groupId>io.outboxcdc</groupId>
       <artifactId>outboxctl</artifactId>
-    </dependency>
-    <dependency>
-      <groupId>io.outboxcdc</groupId>
-      <artifactId>smt-outbox-router</artifactId>
     </dependency>
     <dependency>
       <groupId>io.outboxcdc</groupId>
@@ -45,37 +41,6 @@
       <groupId>org.jspecify</groupId>
       <artifactId>jspecify</artifactId>
     </dependency>
-    <!-- A Connect worker provides these to the router. The benchmark runs without one. -->
-    <dependency>
-      <groupId>io.debezium</groupId>
-      <artifactId>debezium-connect-plugins</artifactId>
-    </dependency>
-    <dependency>
-      <groupId>org.apache.kafka</groupId>
-      <artifactId>connect-api</artifactId>
-    </dependency>
-    <dependency>
-      <groupId>org.apache.kafka</groupId>
-      <artifactId>connect-json</artifactId>
-    </dependency>
-    <dependency>
-      <groupId>org.apache.kafka</groupId>
-      <artifactId>connect-transforms</artifactId>
-    </dependency>
-    <dependency>
-      <groupId>com.fasterxml.jackson.core</groupId>
-      <artifactId>jackson-databind</artifactId>
-    </dependency>
-    <!-- Opens the TUN device that delays the benchmark's packets. -->
-    <dependency>
-      <groupId>net.java.dev.jna</groupId>
-      <artifactId>jna</artifactId>
-    </dependency>
-    <!-- Gives the benchmark warm-up, forking and allocation profiling. -->
-    <dependency>
-      <groupId>org.openjdk.jmh</groupId>
-      <artifactId>jmh-core</artifactId>
-    </dependency>
   </dependencies>
 
   <build>
@@ -91,19 +56,6 @@
       </plugins>
     </pluginManagement>
     <plugins>
-      <plugin>
-        <groupId>org.apache.maven.plugins</groupId>
-        <artifactId>maven-compiler-plugin</artifactId>
-        <configuration>
-          <annotationProcessorPaths combine.children="append">
-            <path>
-              <groupId>org.openjdk.jmh</groupId>
-              <artifactId>jmh-generator-annprocess</artifactId>
-              <version>${jmh.version}</version>
-            </path>
-          </annotationProcessorPaths>
-        </configuration>
-      </plugin>
       <plugin>
         <groupId>org.apache.maven.plugins</groupId>
         <artifactId>maven-dependency-plugin</artifactId>

@@ -33,6 +33,20 @@
         </exclusion>
       </exclusions>
     </dependency>
+    <!-- For the build order only. A test runs its script. -->
+    <dependency>
+      <groupId>io.outboxcdc</groupId>
+      <artifactId>bench</artifactId>
+      <version>${project.version}</version>
+      <type>pom</type>
+      <scope>test</scope>
+      <exclusions>
+        <exclusion>
+          <groupId>*</groupId>
+          <artifactId>*</artifactId>
+        </exclusion>
+      </exclusions>
+    </dependency>
     <!-- For the build order only. The tests read the archives and SBOMs of these two modules. -->
     <dependency>
       <groupId>io.outboxcdc</groupId>

@@ -9,7 +9,7 @@ import java.util.Map;
 /** Lists the commands in the help by task. */
 final class CommandGroups {
     private static final List<Map.Entry<String, List<String>>> GROUPS = List.of(
-            Map.entry("Try it", List.of("demo", "up", "consume", "bench")),
+            Map.entry("Try it", List.of("demo", "up", "consume")),
             Map.entry("Install", List.of("init", "schema", "deploy")),
             Map.entry("Check", List.of("list", "status", "doctor", "verify", "audit")),
             Map.entry("Control", List.of("pause", "stop", "resume", "restart", "maintain")),

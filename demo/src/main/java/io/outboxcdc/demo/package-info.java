@@ -1,4 +1,4 @@
-/** The commands of {@code outboxctl} that start a local pipeline: demo, up, consume and bench. */
+/** The commands of {@code outboxctl} that start a local pipeline: demo, up and consume. */
 @NullMarked
 package io.outboxcdc.demo;
 

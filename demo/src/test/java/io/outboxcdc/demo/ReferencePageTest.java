@@ -77,10 +77,6 @@ class ReferencePageTest {
     }
 
     private static String arguments(CommandSpec command) {
-        // The performance page shows how the benchmarks are run.
-        if (command.qualifiedName().startsWith("outboxctl bench ")) {
-            return "";
-        }
         Stream<String> flags = command.options().stream()
                 .filter(option -> !option.hidden() && !SHARED_FLAGS.contains(option.longestName()))
                 .map(ReferencePageTest::flag);

@@ -3,6 +3,7 @@ package io.outboxcdc.it.benchmarks;
 import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.ObjectMapper;
 import io.outboxcdc.it.fixture.Outboxctl;
+import io.outboxcdc.it.fixture.TestHome;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
@@ -24,8 +25,9 @@ class BenchPipelineIT {
     void aQuickRunMeasuresEveryContenderAndLeavesNothingRunning(@TempDir Path folder) throws Exception {
         Path file = folder.resolve("pipeline.json");
 
-        Outboxctl bench = Outboxctl.start(
-                "bench",
+        Outboxctl bench = Outboxctl.startScript(
+                TestHome.path().resolve("integration-tests/bench/run"),
+                Map.of(),
                 "pipeline",
                 "--quick",
                 "--backlog",

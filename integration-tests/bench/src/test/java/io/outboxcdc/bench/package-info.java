@@ -1,0 +1,5 @@
+/** The {@code bench} command. */
+@NullMarked
+package io.outboxcdc.bench;
+
+import org.jspecify.annotations.NullMarked;
