@@ -117,6 +117,9 @@
     <jnats.version>2.26.4</jnats.version>
     <archunit.version>1.5.1</archunit.version>
     <flyway.version>13.15.0</flyway.version>
+    <!-- From 5.0 on, Liquibase has no open-source licence. -->
+    <liquibase.version>4.33.0</liquibase.version>
+    <opencsv.version>5.12.0</opencsv.version>
     <cloudevents.version>4.0.1</cloudevents.version>
     <json-schema-validator.version>3.0.9</json-schema-validator.version>
     <!-- From 1.10 on, jqwik's terms exclude use by coding agents, and it prints instructions to them in test output. -->
@@ -628,6 +631,16 @@
         <groupId>org.flywaydb</groupId>
         <artifactId>flyway-database-postgresql</artifactId>
         <version>${flyway.version}</version>
+      </dependency>
+      <dependency>
+        <groupId>org.liquibase</groupId>
+        <artifactId>liquibase-core</artifactId>
+        <version>${liquibase.version}</version>
+      </dependency>
+      <dependency>
+        <groupId>com.opencsv</groupId>
+        <artifactId>opencsv</artifactId>
+        <version>${opencsv.version}</version>
       </dependency>
       <dependency>
         <groupId>com.zaxxer</groupId>

@@ -1,6 +1,6 @@
 -- 10  Roles of the outbox pipeline. PostgreSQL 14 to 18. May be applied again at any time.
 --
---   outbox_owner    NOLOGIN             owns the tables; maintenance runs with its privileges
+--   outbox_owner    NOLOGIN             owns what these scripts create; maintenance runs with its privileges
 --   outbox_writer   NOLOGIN             may insert events; GRANT outbox_writer TO the login roles of the applications
 --   outbox_cdc      LOGIN REPLICATION   the login of the Debezium connector
 --   outbox_monitor  LOGIN, pg_monitor   the login of the slot monitor
@@ -48,7 +48,7 @@ DECLARE
     polling constant boolean := lower(coalesce(nullif(current_setting('outbox.polling', true), ''), 'off')) = 'on'
         OR EXISTS (SELECT FROM pg_attribute JOIN pg_class c ON c.oid = attrelid JOIN pg_namespace n ON n.oid = relnamespace
             WHERE (nspname, relname, attname) = ('public', 'outbox', 'published_at') AND NOT atthasdef
-              AND relowner = to_regrole('outbox_owner'));
+              AND EXISTS (SELECT FROM pg_class WHERE (relnamespace, relname) = (n.oid, 'outbox_shard')));
     slot constant text := coalesce(nullif(current_setting('outbox.slot_name', true), ''), 'outbox');
     needs_slot constant boolean := replication = 'on' AND NOT polling
         AND NOT EXISTS (SELECT FROM pg_replication_slots WHERE regexp_replace(slot_name, '_[0-9]+_of_[0-9]+$', '') = slot);
@@ -100,10 +100,6 @@ BEGIN
 
     for_later_scripts := ARRAY(SELECT command FROM (VALUES
         ('CREATE ROLE outbox_relay LOGIN;', polling AND NOT may_create_roles AND to_regrole('outbox_relay') IS NULL),
-        ('CREATE ROLE inbox_owner; -- for 70_inbox.sql', NOT may_create_roles AND to_regrole('inbox_owner') IS NULL),
-        ('CREATE ROLE inbox_consumer; -- for 70_inbox.sql', NOT may_create_roles AND to_regrole('inbox_consumer') IS NULL),
-        (format('GRANT inbox_owner TO %I; -- for 70_inbox.sql', current_user),
-            NOT coalesce(pg_has_role(to_regrole('inbox_owner'), 'USAGE'), may_create_roles)),
         (format('GRANT CREATE, CONNECT ON DATABASE %I TO %I WITH GRANT OPTION;', current_database(), current_user),
             (needs_slot OR target_schema IS NULL) AND NOT has_database_privilege(current_database(), 'CREATE')),
         (format('GRANT USAGE, CREATE ON SCHEMA public TO %I WITH GRANT OPTION;', current_user),

@@ -5,7 +5,7 @@
 --
 -- The outbox is a plain table or is partitioned by time. Scripts 25 and 26 install its maintenance.
 --
--- Only the owner can write until the slot exists and 50_grants.sql grants INSERT to outbox_writer.
+-- Only the table's owner can write until the slot exists and 50_grants.sql grants INSERT to outbox_writer.
 --
 -- Settings (SET before this script, or see README.md):
 --   outbox.payload_type        jsonb (default), json, text or bytea
@@ -14,7 +14,8 @@
 --   outbox.topic_prefix        outbox.event. (default): the part of the topic name before aggregate_type
 --   outbox.partition_by        none (default), day or hour; for a new outbox only
 --
--- An existing outbox must have the seven columns below, and may have more. Its rows are not checked.
+-- An existing outbox, such as that of application/outbox.sql, keeps its owner. It must have the seven columns below, and may
+-- have more. Its rows are not checked.
 
 -- Use a safe search_path and restore the caller's at the end. Inside a transaction, both changes are local to it.
 DO $$ BEGIN PERFORM set_config('outbox_script.path', current_setting('search_path'), false), set_config('outbox_script.local', 'on', true); END $$;
@@ -79,7 +80,7 @@ BEGIN
 END
 $outbox$;
 
--- Validate an existing outbox table, and report all problems in one error. outboxctl also runs this block before any script.
+-- Validate an existing outbox table, and report all problems in one error.
 DO $shape$
 DECLARE
     payload_type text := nullif(current_setting('outbox.payload_type', true), '');
@@ -145,6 +146,36 @@ BEGIN
 END
 $lock$;
 REVOKE ALL ON FUNCTION public.outbox_lock() FROM PUBLIC;
+
+-- A table of the application keeps its owner, and lends outbox_owner what retention and repairs need. TRIGGER also tells our
+-- programs that the owner trusts that role's code, and so its supporting tables.
+DO $adoption$
+DECLARE
+    owner constant regrole := (SELECT relowner FROM pg_class WHERE oid = 'public.outbox'::regclass);
+    transfers constant text := (SELECT string_agg(format('ALTER TABLE %s OWNER TO outbox_owner;', relid), ' ' ORDER BY level)
+        FROM pg_partition_tree('public.outbox'));
+BEGIN
+    IF owner = 'outbox_owner'::regrole THEN
+        RETURN;
+    ELSIF transfers IS NOT NULL AND pg_get_userbyid(owner) = current_user THEN
+        -- The installer is a member of the new owner, and so loses nothing.
+        PERFORM public.outbox_lock();
+        EXECUTE transfers;
+        RETURN;
+    ELSIF transfers IS NOT NULL THEN
+        RAISE EXCEPTION 'table public.outbox is partitioned and belongs to %, but only its owner can maintain partitions', owner
+            USING ERRCODE = 'object_not_in_prerequisite_state',
+                  -- outboxctl rolls a refused installation back, so the statements cannot rely on its roles.
+                  HINT = format('Create the roles outbox_owner and outbox_writer unless they exist. Then run: '
+                      'GRANT USAGE, CREATE ON SCHEMA public TO outbox_owner; GRANT outbox_writer TO %s; %s', owner, transfers);
+    ELSIF NOT pg_has_role(owner, 'USAGE') THEN
+        RAISE EXCEPTION 'table public.outbox belongs to %, and role % cannot add its check, triggers and publication', owner, current_user
+            USING ERRCODE = 'object_not_in_prerequisite_state',
+                  HINT = format('Install as %s, or ask an administrator to run: GRANT %1$s TO %I;', owner, current_user);
+    END IF;
+    GRANT SELECT, INSERT, UPDATE, DELETE, TRIGGER ON public.outbox TO outbox_owner;
+END
+$adoption$;
 
 DO $constraints$
 DECLARE
@@ -222,6 +253,18 @@ BEGIN
     END IF;
 END
 $id$;
+
+-- Writers may read, because ORMs insert with RETURNING. It is granted once, so that applying the scripts again does not undo a REVOKE.
+DO $returning$
+BEGIN
+    IF to_regclass('public.outbox_schema_version') IS NOT NULL AND has_table_privilege('outbox_writer', 'public.outbox', 'INSERT') THEN
+        IF EXISTS (SELECT FROM public.outbox_schema_version WHERE script = '20_outbox.sql' AND version !~ '^0[.]([0-9]|1[0-2])[.]') THEN
+            RETURN;
+        END IF;
+    END IF;
+    GRANT SELECT ON public.outbox TO outbox_writer;
+END
+$returning$;
 
 -- CONNECT is granted at the first installation only, so that applying the scripts again does not undo a REVOKE.
 DO $access$
@@ -323,21 +366,14 @@ BEGIN
     FOR found IN
         SELECT c.relname AS name, c.relowner::regrole::text AS owner
         FROM pg_class c
-        WHERE c.oid IN ('public.outbox'::regclass, 'public.outbox_slot'::regclass,
-            'public.outbox_slot_log'::regclass)
+        WHERE c.oid IN ('public.outbox_slot'::regclass, 'public.outbox_slot_log'::regclass)
           AND c.relowner <> 'outbox_owner'::regrole
     LOOP
         IF found.owner <> quote_ident(current_user) THEN
             RAISE EXCEPTION 'table public.% belongs to %, not to outbox_owner', found.name, found.owner
                 USING ERRCODE = 'object_not_in_prerequisite_state',
-                      HINT = format('ALTER TABLE public.%I OWNER TO outbox_owner. If %s writes events: '
-                          'GRANT outbox_writer TO %s. Then apply this script again.',
-                          found.name, found.owner, found.owner);
+                      HINT = format('ALTER TABLE public.%I OWNER TO outbox_owner. Then apply this script again.', found.name);
         END IF;
-        IF found.name = 'outbox' THEN
-            PERFORM public.outbox_lock();
-        END IF;
-        EXECUTE format('ALTER TABLE public.%I OWNER TO outbox_owner', found.name);
     END LOOP;
 END
 $ownership$;
@@ -365,15 +401,16 @@ UPDATE public.outbox_slot r SET first_registered_at = CASE WHEN EXISTS (
     THEN '-infinity' ELSE registered_at END
 WHERE first_registered_at IS NULL;
 
--- Report other roles' privileges on the outbox. They are not revoked, because an application may depend on them.
+-- Report the privileges of roles that are no writers. They are not revoked, because an application may depend on them.
 DO $grantees$
 DECLARE
     grantees text;
 BEGIN
     SELECT string_agg(DISTINCT CASE grantee WHEN 0 THEN 'PUBLIC' ELSE grantee::regrole::text END, ', ') INTO grantees
-    FROM (SELECT relacl FROM pg_class WHERE oid = 'public.outbox'::regclass
-        UNION ALL SELECT attacl FROM pg_attribute WHERE attrelid = 'public.outbox'::regclass) AS a (acl), aclexplode(acl)
-    WHERE pg_get_userbyid(grantee) NOT IN ('outbox_owner', 'outbox_writer', 'outbox_cdc', 'outbox_monitor', 'outbox_relay');
+    FROM pg_class c, LATERAL (SELECT relacl UNION ALL SELECT attacl FROM pg_attribute WHERE attrelid = c.oid) AS a (acl), aclexplode(acl)
+    WHERE c.oid = 'public.outbox'::regclass AND grantee <> relowner
+      AND pg_get_userbyid(grantee) NOT IN ('outbox_owner', 'outbox_writer', 'outbox_cdc', 'outbox_monitor', 'outbox_relay')
+      AND NOT EXISTS (SELECT FROM pg_auth_members WHERE (member, roleid) = (grantee, 'outbox_writer'::regrole));
     IF grantees IS NOT NULL THEN
         RAISE WARNING 'other roles can access events. If that is unintended, run: REVOKE ALL ON public.outbox FROM %', grantees;
     END IF;

@@ -114,7 +114,9 @@ DECLARE
     unwatched oid;
     deleted bigint;
 BEGIN
-    FOR unwatched IN SELECT key FROM jsonb_each_text(public.outbox_watched_now()) WHERE value IS NULL AND key <> 'sequence' LOOP
+    FOR unwatched IN SELECT oid FROM jsonb_each_text(public.outbox_watched_now() - 'sequence') JOIN pg_class ON oid = key::oid
+        WHERE value IS NULL AND pg_has_role(relowner, 'USAGE')
+    LOOP
         BEGIN
             PERFORM public.outbox_watch_table(unwatched);
         EXCEPTION WHEN lock_not_available OR insufficient_privilege OR wrong_object_type THEN
@@ -147,7 +149,8 @@ BEGIN
     SELECT * INTO seen FROM public.outbox_deletion;
     SELECT min(key::oid::regclass::text) INTO unwatched FROM jsonb_each_text(found_now) WHERE value IS NULL AND key <> 'sequence';
     IF unwatched IS NOT NULL THEN
-        RETURN format('deletions from %s are not recorded, since its triggers are missing or disabled', unwatched);
+        RETURN format('deletions from %s are not recorded, since its triggers are missing or disabled '
+            '(outboxctl schema apply restores them)', unwatched);
     ELSIF seen.watched IS DISTINCT FROM found_now OR deleted IS NULL THEN
         RETURN 'rows of public.outbox may have been deleted, since it has lost a partition, had its triggers changed, or was restored';
     ELSIF intact AND to_timestamp(pg_sequence_last_value(to_regclass('public.outbox_self_deleted'))) > now() - interval '7 days' THEN
@@ -181,6 +184,9 @@ BEGIN
     INSERT INTO public.outbox_deletion SELECT WHERE NOT EXISTS (SELECT FROM public.outbox_deletion);
     IF EXISTS (SELECT FROM jsonb_each_text(public.outbox_watched_now()) WHERE value IS NULL) THEN
         PERFORM public.outbox_lock();
+        -- Only the table's owner can enable a trigger, so maintenance cannot do this for a table of the application.
+        PERFORM public.outbox_watch_table(oid) FROM pg_class WHERE oid = 'public.outbox'::regclass AND relkind = 'r'
+            AND public.outbox_watched_now() ->> oid::text IS NULL;
     END IF;
     PERFORM public.outbox_look_at_deletions();
 END

@@ -2,7 +2,7 @@
 --
 -- Fails if the slot is missing or lost, because events committed without it would not be published.
 --
---   outbox_writer    only INSERT on outbox
+--   outbox_writer    INSERT on outbox, beside the SELECT from 20_outbox.sql
 --   outbox_cdc       no privilege on outbox; REPLICATION is enough to read the slot
 --   outbox_monitor   pg_monitor, and SELECT on outbox_slot and on the outbox columns that give an event's identity,
 --                    commit order and time, but not on payload or headers

@@ -9,73 +9,66 @@
 --
 -- A claim is keyed by consumer *and* message id: two consumers that share an inbox each handle it once.
 --
+-- Existing tables, such as those of application/inbox.sql, are upgraded, and keep their owner. New ones get two roles, unless the
+-- installer cannot create those or another database uses them. The tables then belong to the installer.
+--
 --   inbox_owner     NOLOGIN  owns the tables
 --   inbox_consumer  NOLOGIN  claims and processes messages, and deletes claims; GRANT inbox_consumer TO the login roles of
 --                            the consumers
 --
 -- Settings (SET before this script, or see README.md):
 --   outbox.shared_roles  off (default); on allows the roles of an inbox in another database
---
--- Run as:   a role with CREATEROLE, or the owner of the database when the two roles exist and it is a member of
---           inbox_owner.
 
 -- Use a safe search_path and restore the caller's at the end. Inside a transaction, both changes are local to it.
 DO $$ BEGIN PERFORM set_config('outbox_script.path', current_setting('search_path'), false), set_config('outbox_script.local', 'on', true); END $$;
 DO $$ BEGIN PERFORM set_config('search_path', 'pg_catalog, pg_temp', current_setting('outbox_script.local') = 'on'); END $$;
 
--- Roles belong to the whole server. If two databases shared them, their members could use both.
-DO $shared$
-DECLARE
-    databases constant text[] := ARRAY(
-        SELECT DISTINCT datname FROM pg_shdepend JOIN pg_database d ON d.oid = dbid
-        WHERE refobjid = to_regrole('inbox_owner') AND deptype = 'o' ORDER BY 1);
-    others constant text := array_to_string(array_remove(databases, current_database()::text), ', ');
-BEGIN
-    IF others = '' OR lower(current_setting('outbox.shared_roles', true)) = 'on' THEN
-        RETURN;
-    ELSIF current_database() <> ALL (databases) THEN
-        RAISE EXCEPTION 'role inbox_owner and its related roles serve database %', others
-            USING ERRCODE = 'object_not_in_prerequisite_state',
-                  HINT = 'Give this installation its own roles with the --name of outboxctl schema apply or init. '
-                      'See docs/how-to/install.md#shared-roles.';
+DO $$ BEGIN
+    IF NOT EXISTS (SELECT FROM pg_namespace WHERE nspname = 'public') THEN
+        CREATE SCHEMA public;
     END IF;
-    RAISE WARNING 'the roles of this inbox also serve database %, so their members can use both. '
-        'Separate them with migrations/own_roles.sql: see docs/how-to/install.md#shared-roles.', others;
-END
-$shared$;
+    PERFORM set_config('outbox_script.has_roles', 'off', false);
+END $$;
 
+-- Decides whether the inbox has our roles. They belong to the whole server, so if two databases shared them, their members could use both.
 DO $roles$
 DECLARE
+    owner constant name := (SELECT pg_get_userbyid(relowner) FROM pg_class WHERE oid = to_regclass('public.inbox_message'));
+    others constant text := (SELECT string_agg(DISTINCT datname, ', ') FROM pg_shdepend JOIN pg_database d ON d.oid = dbid
+        WHERE refobjid = to_regrole('inbox_owner') AND deptype = 'o' AND datname <> current_database()
+          AND lower(current_setting('outbox.shared_roles', true)) IS DISTINCT FROM 'on');
     wanted text;
-    planned text[] := '{}';
 BEGIN
+    IF owner !~ 'inbox[_]owner$' THEN
+        RETURN;
+    ELSIF others IS NOT NULL AND owner IS NOT NULL THEN
+        RAISE WARNING 'the roles of this inbox also serve database %, so their members can use both. '
+            'Separate them with migrations/own_roles.sql: see docs/how-to/install.md#shared-roles.', others;
+    ELSIF others IS NOT NULL THEN
+        RAISE object_in_use USING MESSAGE = format('role inbox_consumer serves database %s', others);
+    END IF;
     FOREACH wanted IN ARRAY ARRAY['inbox_owner', 'inbox_consumer'] LOOP
         IF EXISTS (SELECT FROM pg_roles WHERE rolname = wanted AND rolsuper) THEN
             RAISE EXCEPTION 'role % is a superuser', wanted
                 USING ERRCODE = 'object_not_in_prerequisite_state',
                       DETAIL = 'Each role of the pipeline must have only the privileges that it needs.',
                       HINT = format('ALTER ROLE %I NOSUPERUSER, then apply this script again.', wanted);
-        END IF;
-        IF to_regrole(wanted) IS NULL THEN
-            planned := planned || format('CREATE ROLE %I;', wanted);
+        ELSIF to_regrole(wanted) IS NULL THEN
+            EXECUTE format('CREATE ROLE %I', wanted);
         END IF;
     END LOOP;
-    IF NOT coalesce(pg_has_role(to_regrole('inbox_owner'), 'USAGE'),
-            (SELECT rolsuper FROM pg_roles WHERE rolname = current_user)) THEN
-        planned := planned || format('GRANT inbox_owner TO %I;', current_user);
+    IF NOT pg_has_role('inbox_owner', 'USAGE') THEN
+        EXECUTE format('GRANT inbox_owner TO %I', current_user);
     END IF;
-    IF NOT EXISTS (SELECT FROM pg_namespace WHERE nspname = 'public') THEN
-        planned := planned || format('CREATE SCHEMA public AUTHORIZATION %I;', current_user);
+    PERFORM set_config('outbox_script.has_roles', 'on', false);
+EXCEPTION WHEN insufficient_privilege OR object_in_use THEN
+    IF owner IS NOT NULL THEN
+        RAISE EXCEPTION 'role % lacks privileges to upgrade the inbox', current_user
+            USING ERRCODE = 'insufficient_privilege', DETAIL = SQLERRM,
+                  HINT = format('Ask an administrator to run: GRANT %I TO %I;', owner, current_user);
     END IF;
-    FOREACH wanted IN ARRAY planned LOOP
-        EXECUTE wanted;
-    END LOOP;
-EXCEPTION WHEN insufficient_privilege THEN
-    RAISE EXCEPTION 'role % lacks privileges to install the inbox', current_user
-        USING ERRCODE = 'insufficient_privilege',
-              DETAIL = SQLERRM,
-              HINT = format(E'Ask an administrator to run this in database %I, then apply this script again:\n%s',
-                  current_database(), array_to_string(planned, E'\n'));
+    RAISE WARNING 'the inbox belongs to % (%). For a consumer with another role, run: '
+        'GRANT SELECT, INSERT, UPDATE, DELETE ON public.inbox, public.inbox_message, public.inbox_offset TO that role', current_user, SQLERRM;
 END
 $roles$;
 
@@ -233,6 +226,9 @@ DECLARE
     found record;
     revocation text;
 BEGIN
+    IF current_setting('outbox_script.has_roles') = 'off' THEN
+        RETURN;
+    END IF;
     IF NOT (has_schema_privilege('inbox_owner', 'public', 'USAGE')
             AND has_schema_privilege('inbox_owner', 'public', 'CREATE')) THEN
         GRANT USAGE, CREATE ON SCHEMA public TO inbox_owner;
@@ -282,12 +278,12 @@ BEGIN
     IF NOT has_schema_privilege('inbox_consumer', 'public', 'USAGE') THEN
         GRANT USAGE ON SCHEMA public TO inbox_consumer;
     END IF;
+    GRANT SELECT, INSERT, UPDATE (topics, claimed_at), DELETE ON public.inbox TO inbox_consumer;
+    GRANT SELECT, INSERT, UPDATE, DELETE ON public.inbox_message TO inbox_consumer;
+    GRANT SELECT, INSERT, UPDATE ON public.inbox_offset TO inbox_consumer;
 END
 $ownership$;
 
-GRANT SELECT, INSERT, UPDATE (topics, claimed_at), DELETE ON public.inbox TO inbox_consumer;
-GRANT SELECT, INSERT, UPDATE, DELETE ON public.inbox_message TO inbox_consumer;
-GRANT SELECT, INSERT, UPDATE ON public.inbox_offset TO inbox_consumer;
 -- Lets the monitor find parked and overdue messages. It goes to pg_monitor, because the outbox's monitor role may not exist on a
 -- consumer's server.
 GRANT SELECT (seq, consumer, message_id, stored_at, state) ON public.inbox_message TO pg_monitor;

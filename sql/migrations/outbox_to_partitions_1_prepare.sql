@@ -12,6 +12,7 @@ DO $$ BEGIN PERFORM set_config('search_path', 'pg_catalog, pg_temp', current_set
 DO $prepare$
 DECLARE
     wanted text := lower(nullif(current_setting('outbox.partition_by', true), ''));
+    owner constant regrole := (SELECT relowner FROM pg_class WHERE oid = 'public.outbox'::regclass);
     prepared text;
     has_column_lists constant boolean := current_setting('server_version_num')::int >= 150000;
     statement text;
@@ -31,6 +32,12 @@ BEGIN
             USING ERRCODE = 'object_not_in_prerequisite_state',
                   DETAIL = 'The relay needs an unpartitioned outbox, and would miss its pending events.',
                   HINT = 'To switch to the connector, see docs/how-to/run-the-polling-relay.md#switch-between-polling-and-cdc.';
+    END IF;
+    IF owner <> 'outbox_owner'::regrole THEN
+        RAISE EXCEPTION 'table public.outbox belongs to %, but only its owner can maintain partitions', owner
+            USING ERRCODE = 'object_not_in_prerequisite_state',
+                  HINT = format('Its own migrations can then no longer alter it. To proceed, run: '
+                      'GRANT outbox_writer TO %s; ALTER TABLE public.outbox OWNER TO outbox_owner;', owner);
     END IF;
     SELECT string_agg(format('trigger %s', tgname), '; ') INTO problems
     FROM pg_trigger WHERE tgrelid = 'public.outbox'::regclass AND NOT tgisinternal

@@ -14,12 +14,13 @@ final class InboxAccess {
 
     private static final Log LOG = LogFactory.getLog(InboxAccess.class);
 
-    /** Reads only the catalog, so it needs no privilege. The scripts name the consumer role after the owner. */
+    /** Reads only the catalog, so it needs no privilege. If the scripts created roles, the consumer's is named after the owner. */
     private static final String MISSING_GRANT = """
-            SELECT format('GRANT %I TO %I;', regexp_replace(pg_get_userbyid(relowner), '_owner$', '_consumer'), current_user)
-            FROM pg_class c JOIN pg_namespace n ON n.oid = relnamespace
-            WHERE nspname = ? AND relname = ? AND pg_get_userbyid(relowner) ~ 'inbox_owner$'
-              AND NOT has_any_column_privilege(c.oid, 'INSERT')""";
+            SELECT CASE WHEN owner ~ 'inbox_owner$' THEN format('GRANT %I TO %I;', regexp_replace(owner, '_owner$', '_consumer'), current_user)
+                ELSE format('GRANT SELECT, INSERT, UPDATE, DELETE ON %1$I.%2$I, %1$I.%3$I, %1$I.%4$I TO %5$I;',
+                    nspname, relname, relname || '_message', relname || '_offset', current_user) END
+            FROM pg_class c JOIN pg_namespace n ON n.oid = relnamespace, pg_get_userbyid(relowner) AS owner
+            WHERE nspname = ? AND relname = ? AND NOT has_any_column_privilege(c.oid, 'INSERT')""";
 
     private final InboxDatabase database;
     private final String table;

@@ -63,8 +63,7 @@ abstract class MessageCommand extends DatabaseCommand {
             }
             return run(selected);
         } catch (SQLException e) {
-            throw new OperationException(
-                    address, e, "Use a member of the inbox's consumer role, such as inbox_consumer.");
+            throw new OperationException(address, e, "Use the consumer's role.");
         }
     }
 

@@ -10,11 +10,13 @@ import java.sql.SQLException;
 
 import static io.outboxcdc.sql.internal.task.store.SupportingTable.RECOVERY;
 import static io.outboxcdc.sql.internal.task.store.SupportingTable.RECOVERY_PAGE;
+import static io.outboxcdc.sql.internal.task.store.SupportingTable.ownerSql;
 
 /** The objects of {@code sql/runtime/recovery_list.sql}, which documents their columns. They stand beside a pipeline's first outbox. */
 public record ListTables(TableName outbox) {
 
-    private static final String OWNER = "SELECT relowner::regrole::text FROM pg_class WHERE oid = ?::regclass";
+    private static final String OWNER =
+            "SELECT " + ownerSql("c") + "::regrole::text FROM pg_class c WHERE oid = ?::regclass";
 
     /** The table with one row per list. */
     public TableName lists() {
@@ -30,7 +32,7 @@ public record ListTables(TableName outbox) {
         return lists.isReadable() && lists.ownedLikeOutbox();
     }
 
-    /** The owner of the outbox, as an SQL identifier. */
+    /** The acting owner of the outbox, as an SQL identifier. */
     public String owner(Connection connection) throws SQLException {
         return Sql.text(connection, OWNER, outbox.sql());
     }

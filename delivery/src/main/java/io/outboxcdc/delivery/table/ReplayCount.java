@@ -14,6 +14,7 @@ import java.util.Optional;
 import java.util.Set;
 
 import static io.outboxcdc.sql.internal.task.store.SupportingTable.ORIGIN;
+import static io.outboxcdc.sql.internal.task.store.SupportingTable.ownerSql;
 
 /** How often an event was replayed, according to its row or a record. */
 public final class ReplayCount {
@@ -25,7 +26,7 @@ public final class ReplayCount {
 
     private static final String HAS_FUNCTION = """
             EXISTS (SELECT FROM pg_proc WHERE oid = to_regprocedure(? || '(uuid)') AND has_function_privilege(oid, 'EXECUTE')
-                AND proowner = (SELECT relowner FROM pg_class WHERE oid = ?::regclass))""";
+                AND proowner = (SELECT %s FROM pg_class c WHERE oid = ?::regclass))""".formatted(ownerSql("c"));
 
     private ReplayCount() {}
 

@@ -7,7 +7,9 @@ import io.outboxcdc.it.fixture.RepairModel.Defect;
 import io.outboxcdc.it.fixture.RepairModel.Event;
 import io.outboxcdc.it.fixture.RepairPipeline;
 import io.outboxcdc.it.fixture.RepairPipeline.Layout;
+import io.outboxcdc.it.sql.fixture.ApplicationTables;
 import io.outboxcdc.pipeline.postgres.Sql;
+import io.outboxcdc.stack.PostgresAddress;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -34,6 +36,39 @@ class RecoveryOfHoldsIT extends OperatedPipeline {
 
             assertThat(release(own)).containsExactly("1", "2", "3");
             assertThat(topics.records("recent.dead-letter")).hasSize(1);
+        }
+    }
+
+    @Test
+    void anAdoptedOutboxIsHeldRecoveredAndRedrivenByOurOwnLogin() throws Exception {
+        try (RepairPipeline own = held(
+                "adopted",
+                ApplicationTables.migration("outbox"),
+                "CREATE ROLE adopted_app; ALTER TABLE outbox OWNER TO adopted_app")) {
+            own.execute("CREATE ROLE adopted_recovery LOGIN REPLICATION PASSWORD 'secret' IN ROLE outbox_owner");
+            String login = " --jdbc-url="
+                    + new PostgresAddress(
+                                    own.address.host(), own.address.port(), own.name, "adopted_recovery", "secret")
+                            .jdbcUrl();
+            assertThat(Sql.texts(own.database, "SELECT event_id FROM outbox_kept_copy"))
+                    .hasSize(1);
+            own.stop(own.shards.get(0));
+            own.execute("SELECT pg_drop_replication_slot('adopted')");
+            own.write(List.of(new Event(4, "b", 0, Defect.NONE), new Event(5, "b", 0, Defect.NONE)));
+
+            CommandResult recovery = own.run("slot recover --wait=0s" + login).expect(3);
+            own.run("deadletters redrive --all --set-null=headers" + login).expect(0);
+
+            assertThat(recovery.at("/method")).isEqualTo("list");
+            await().atMost(SOON)
+                    .untilAsserted(() -> assertThat(own.records())
+                            .containsEntry("a", List.of("1", "2", "3"))
+                            .containsEntry("b", List.of("4", "5")));
+            assertThat(
+                            Sql.texts(
+                                    own.database,
+                                    "SELECT relname::text FROM pg_class WHERE relowner = 'adopted_app'::regrole AND relkind = 'r'"))
+                    .containsExactly("outbox");
         }
     }
 
@@ -79,8 +114,8 @@ class RecoveryOfHoldsIT extends OperatedPipeline {
         return own;
     }
 
-    private static RepairPipeline held(String name) throws Exception {
-        RepairPipeline own = new RepairPipeline(pipeline.stack(), name, Layout.SHIPPED, Map.of());
+    private static RepairPipeline held(String name, String... migrations) throws Exception {
+        RepairPipeline own = new RepairPipeline(pipeline.stack(), name, Layout.SHIPPED, Map.of(), migrations);
         own.write(List.of(
                 new Event(1, "a", 0, Defect.NONE),
                 new Event(2, "a", 0, Defect.TOO_LARGE),

@@ -26,6 +26,8 @@ import java.util.concurrent.ScheduledExecutorService;
 import java.util.concurrent.TimeUnit;
 import java.util.function.BiPredicate;
 
+import static io.outboxcdc.sql.internal.task.store.SupportingTable.ownerSql;
+
 /** Runs maintenance for each database independently. A run can take long, so it never uses the sampling thread. Thread-safe. */
 public final class UpkeepSchedule implements AutoCloseable {
 
@@ -40,9 +42,9 @@ public final class UpkeepSchedule implements AutoCloseable {
     private static final String INSTALLED_OUTBOXES = """
             SELECT n.nspname, c.relname FROM pg_class c JOIN pg_namespace n ON n.oid = c.relnamespace
             WHERE c.relkind IN ('r', 'p') AND current_user ~ 'outbox_maintenance$'
-                AND pg_get_userbyid(c.relowner) = regexp_replace(current_user, 'maintenance$', 'owner')
+                AND pg_get_userbyid(%s) = regexp_replace(current_user, 'maintenance$', 'owner')
                 AND EXISTS (SELECT FROM pg_proc WHERE pronamespace = n.oid AND proname = c.relname || '_delete_old')
-            ORDER BY 1, 2""";
+            ORDER BY 1, 2""".formatted(ownerSql("c"));
 
     private final List<UpkeepTarget> targets;
     private final LetterCheck letters;

@@ -1,6 +1,7 @@
 package io.outboxcdc.operations.deploy;
 
 import io.outboxcdc.pipeline.check.finding.Finding;
+import io.outboxcdc.pipeline.postgres.Sql;
 import io.outboxcdc.pipeline.postgres.catalog.Catalog;
 import io.outboxcdc.pipeline.postgres.catalog.CatalogTable;
 import io.outboxcdc.sql.TableName;
@@ -14,9 +15,14 @@ import java.util.List;
 import java.util.stream.Stream;
 
 import static io.outboxcdc.sql.internal.task.store.SupportingTable.SHARD;
+import static io.outboxcdc.sql.internal.task.store.SupportingTable.ownerSql;
 
 /** Reports row-level security that affects the pipeline's own roles. It does not affect the WAL, so it never blocks a deployment. */
 final class RowSecurityReview {
+
+    private static final String IS_ADOPTED =
+            "EXISTS (SELECT FROM pg_class c JOIN pg_namespace n ON n.oid = relnamespace WHERE (nspname, relname) = (?, ?) AND relowner <> "
+                    + ownerSql("c") + ")";
 
     private RowSecurityReview() {}
 
@@ -34,9 +40,12 @@ final class RowSecurityReview {
                     .forEach(found -> findings.add(finding(found, found.policyFix() + ".")));
             // Retention, the monitor and the commands turn row_security off, so their queries fail if any policy
             // applies.
-            find(connection, outbox, "monitor")
+            // On an adopted outbox, policies also apply to the roles that act as its owner.
+            boolean adopted = Sql.isTrue(connection, IS_ADOPTED, outbox.schema(), outbox.table());
+            find(connection, outbox, adopted ? "monitor|owner|maintenance|recovery" : "monitor")
                     .forEach(found -> findings.add(finding(found, "ALTER ROLE " + found.role() + " BYPASSRLS;")));
             find(connection, outbox, "owner")
+                    .filter(_ -> !adopted)
                     .forEach(found -> findings.add(
                             finding(found, "ALTER TABLE " + found.table() + " NO FORCE ROW LEVEL SECURITY;")));
         }

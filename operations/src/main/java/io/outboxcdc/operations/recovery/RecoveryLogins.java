@@ -9,11 +9,16 @@ import java.sql.SQLException;
 import java.util.List;
 import java.util.Optional;
 
+import static io.outboxcdc.sql.internal.task.store.SupportingTable.ownerSql;
+
 /** Checks in the catalog whether any login but a superuser could recover an outbox's slot. */
 record RecoveryLogins(Connection connection, TableName outbox) {
 
+    private static final String OUTBOX = "WITH outbox (relowner, relnamespace) AS (SELECT " + ownerSql("c")
+            + ", relnamespace FROM pg_class c WHERE oid = ?::regclass) ";
+
     /** The statements that the best login still needs. One that is named as {@code init} names it comes first, since the service uses it. */
-    private static final String LOGIN = """
+    private static final String LOGIN = OUTBOX + """
             SELECT array_remove(ARRAY[
                 CASE WHEN NOT replicates THEN format('ALTER ROLE %I REPLICATION;', rolname) END,
                 CASE WHEN NOT owns THEN format('GRANT %s TO %I;', relowner::regrole, rolname) END,
@@ -26,16 +31,16 @@ record RecoveryLogins(Connection connection, TableName outbox) {
                 || ARRAY(SELECT format('GRANT EXECUTE ON FUNCTION %s TO %I;', p.oid::regprocedure, rolname) FROM pg_proc p
                          WHERE proname = 'pg_drop_replication_slot'
                              AND NOT has_function_privilege(r.oid, p.oid, 'EXECUTE')) AS statements
-            FROM pg_class c, pg_roles r, LATERAL (SELECT pg_has_role(r.oid, relowner, 'USAGE') AS owns,
+            FROM outbox, pg_roles r, LATERAL (SELECT pg_has_role(r.oid, relowner, 'USAGE') AS owns,
                 rolreplication OR coalesce(pg_has_role(r.oid, to_regrole('rds_replication'), 'MEMBER'), false) AS replicates,
                 rolname = regexp_replace(pg_get_userbyid(relowner), '_owner$', '') || '_recovery' AS named) AS login
-            WHERE c.oid = ?::regclass AND rolcanlogin AND NOT rolsuper AND (named OR owns AND replicates)
+            WHERE rolcanlogin AND NOT rolsuper AND (named OR owns AND replicates)
             ORDER BY named DESC, statements""";
 
-    private static final String CREATE = """
+    private static final String CREATE = OUTBOX + """
             SELECT CASE WHEN rolsuper THEN 'Give the table an owner that is not a superuser, and create a member of that role with LOGIN and REPLICATION.'
                 ELSE format('CREATE ROLE %I LOGIN REPLICATION IN ROLE %I;', regexp_replace(rolname, '_owner$', '') || '_recovery', rolname) END
-            FROM pg_class c JOIN pg_roles r ON r.oid = relowner WHERE c.oid = ?::regclass""";
+            FROM outbox JOIN pg_roles r ON r.oid = relowner""";
 
     Optional<Finding> finding() throws SQLException {
         String object = "table " + outbox.unquoted();

@@ -7,6 +7,8 @@ import io.outboxcdc.sql.TableName;
 import java.sql.Connection;
 import java.sql.SQLException;
 
+import static io.outboxcdc.sql.internal.task.store.SupportingTable.ownerSql;
+
 /** Creates a bookkeeping table beside an outbox. */
 public final class SideTable {
     /** Replaces default privileges: the outbox's owner writes, and monitors and the outbox's readers read. */
@@ -19,8 +21,8 @@ public final class SideTable {
                 WHERE oid = side AND pg_get_userbyid(grantee) <> current_user
             UNION SELECT format('GRANT SELECT ON %s TO %s', side, role), 2 FROM granted, given WHERE oid = outbox AND privilege_type = 'SELECT'
             UNION SELECT format('GRANT SELECT ON %s TO pg_monitor', side), 2 FROM given
-            UNION SELECT format('ALTER TABLE %s OWNER TO %s', side, relowner::regrole), 3 FROM pg_class, given WHERE oid = outbox
-            ORDER BY 2""";
+            UNION SELECT format('ALTER TABLE %s OWNER TO %s', side, :owner::regrole), 3 FROM pg_class c, given WHERE oid = outbox
+            ORDER BY 2""".replace(":owner", ownerSql("c"));
 
     private static final String PUBLISHED =
             "EXISTS (SELECT FROM pg_publication_tables WHERE schemaname = ? AND tablename = ?)";

@@ -16,6 +16,7 @@ import java.util.Map;
 import java.util.Optional;
 
 import static io.outboxcdc.sql.internal.task.store.SupportingTable.WAITING;
+import static io.outboxcdc.sql.internal.task.store.SupportingTable.ownerSql;
 
 /**
  * Installs the hold tables beside an outbox, and lets its connector use them. The outbox itself is not changed.
@@ -36,15 +37,15 @@ public record HoldInstallation(SchemaPlan plan, String login) {
      */
     private static final String GRANTS = """
             SELECT statement FROM (SELECT ?::name, ?::name, ?::name, ?::name) AS given (owner, cdc, login, waiting)
-            JOIN pg_class outbox ON outbox.oid = ?::regclass JOIN pg_namespace n ON n.oid = relnamespace, LATERAL (VALUES
-                (format('GRANT %I TO %s', owner, relowner::regrole), NOT pg_has_role(relowner, owner, 'MEMBER')),
+            JOIN pg_class outbox ON outbox.oid = ?::regclass JOIN pg_namespace n ON n.oid = relnamespace, :acting AS acting, LATERAL (VALUES
+                (format('GRANT %I TO %s', owner, acting::regrole), NOT pg_has_role(acting, owner, 'MEMBER')),
                 (format('GRANT %I TO %I', cdc, login), NOT pg_has_role(login, cdc, 'USAGE')),
                 (format('GRANT USAGE ON SCHEMA %I TO %I', nspname, cdc), NOT has_schema_privilege(login, n.oid, 'USAGE')),
                 (format('GRANT USAGE ON SCHEMA %I TO pg_monitor', nspname),
-                    relowner <> owner::text::regrole AND NOT has_schema_privilege('pg_monitor', n.oid, 'USAGE')),
-                (format('GRANT SELECT ON %I.%I TO pg_monitor', nspname, waiting), relowner <> owner::text::regrole))
+                    acting <> owner::text::regrole AND NOT has_schema_privilege('pg_monitor', n.oid, 'USAGE')),
+                (format('GRANT SELECT ON %I.%I TO pg_monitor', nspname, waiting), acting <> owner::text::regrole))
                 AS wanted (statement, needed)
-            WHERE needed""";
+            WHERE needed""".replace(":acting", ownerSql("outbox"));
 
     /** Fails if a setting keeps the task from holding. Under another class, the switch may yet change the settings. */
     public static void requireHolding(Pipeline connector) {

@@ -95,7 +95,8 @@ public record SchemaPlan(
 
         List<String> scripts = new ArrayList<>();
         // A consumer's database must not get a slot by accident.
-        if (only.map(Part.OUTBOX::equals).orElse(hasWriters || outbox.exists() || !inbox.exists())) {
+        boolean produces = hasWriters || outbox.exists() || reader.awaitsAdoption(names.outbox());
+        if (only.map(Part.OUTBOX::equals).orElse(produces || !inbox.exists())) {
             scripts.addAll(reader.scripts(names.outbox(), relay));
         }
         for (Map.Entry<String, String> optional : OPTIONAL_SCRIPTS.entrySet()) {

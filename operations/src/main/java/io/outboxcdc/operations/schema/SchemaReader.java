@@ -130,6 +130,13 @@ public record SchemaReader(Connection connection) {
                 && hasPublication(table);
     }
 
+    /** Whether a migration has created an outbox that nothing publishes. One whose pipeline was removed keeps our comment. */
+    boolean awaitsAdoption(TableName table) throws SQLException {
+        String isNew =
+                "coalesce(obj_description(to_regclass(?), 'pg_class'), '') !~ '^Events to be published to Kafka'";
+        return has(table, "aggregate_type") && !hasPublication(table) && Sql.isTrue(connection, isNew, table.sql());
+    }
+
     boolean hasPublication(TableName table) throws SQLException {
         return Sql.isTrue(
                 connection, "SELECT count(*) > 0 FROM pg_publication_rel WHERE prrelid = to_regclass(?)", table.sql());

@@ -39,16 +39,8 @@ public record SharedRoles(Connection connection, Map<String, String> settings) {
      * @param changesLogins whether a password is set or a writer is added
      */
     public void requireOwn(SchemaPlan plan, boolean changesLogins) throws SQLException {
-        if (plan.includesOutbox()) {
-            requireOwn(plan.names().role("owner"), changesLogins);
-        }
-        if (plan.scripts().contains(SchemaReader.INBOX_SCRIPT)) {
-            requireOwn(plan.names().inboxRole("owner"), false);
-        }
-    }
-
-    private void requireOwn(String owner, boolean changesLogins) throws SQLException {
-        List<String> others = otherDatabases(owner);
+        String owner = plan.names().role("owner");
+        List<String> others = plan.includesOutbox() ? otherDatabases(owner) : List.of();
         if (others.isEmpty()) {
             return;
         }

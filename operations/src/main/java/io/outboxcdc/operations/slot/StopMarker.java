@@ -12,6 +12,7 @@ import java.sql.SQLException;
 import java.util.Optional;
 
 import static io.outboxcdc.sql.internal.task.store.SupportingTable.RECOVERY_STOP;
+import static io.outboxcdc.sql.internal.task.store.SupportingTable.ownerSql;
 
 /**
  * Records that an unattended recovery has stopped a connector, for outboxes without an audit log. The next attempt would otherwise
@@ -19,8 +20,8 @@ import static io.outboxcdc.sql.internal.task.store.SupportingTable.RECOVERY_STOP
  */
 record StopMarker(Connection connection, String slot, TableName outbox) {
     private static final String OTHER_OWNER = """
-            SELECT relowner::regrole::text FROM pg_class JOIN pg_namespace n ON n.oid = relnamespace
-            WHERE nspname = ? AND relname = ? AND NOT pg_has_role(relowner, 'MEMBER')""";
+            SELECT owner::regrole::text FROM pg_class c JOIN pg_namespace n ON n.oid = relnamespace, %s AS owner
+            WHERE nspname = ? AND relname = ? AND NOT pg_has_role(owner, 'MEMBER')""".formatted(ownerSql("c"));
 
     /** Creates the table unless it exists. The connection is in auto-commit mode. */
     void install(OutboxTables captured) throws SQLException {

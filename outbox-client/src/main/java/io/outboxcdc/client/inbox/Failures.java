@@ -75,8 +75,10 @@ final class Failures {
     static String remedy(Exception failure) {
         String state = failure instanceof SQLException sql ? String.valueOf(sql.getSQLState()) : "";
         return switch (state) {
-            case UNDEFINED_TABLE, UNDEFINED_COLUMN -> " Apply sql/70_inbox.sql to this database.";
-            case INSUFFICIENT_PRIVILEGE -> " GRANT inbox_consumer TO the role that the consumer logs in as.";
+            case UNDEFINED_TABLE, UNDEFINED_COLUMN ->
+                " Create the inbox with sql/application/inbox.sql, or upgrade it with sql/70_inbox.sql.";
+            case INSUFFICIENT_PRIVILEGE ->
+                " Grant its role SELECT, INSERT, UPDATE and DELETE on the inbox's three tables.";
             default -> "";
         };
     }

@@ -18,7 +18,7 @@ import javax.sql.DataSource;
  * Deduplicates messages by recording each id (a claim) in the same transaction as the message's effect. If two
  * transactions claim one message, the second waits, and sees a duplicate if the first commits.
  *
- * <p>Needs {@code sql/70_inbox.sql} and the role {@code inbox_consumer}. Thread-safe, with one connection per thread.
+ * <p>Needs the tables of {@code sql/application/inbox.sql}. Thread-safe, with one connection per thread.
  */
 public final class Inbox {
 

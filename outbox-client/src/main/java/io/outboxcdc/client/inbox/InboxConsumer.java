@@ -57,7 +57,7 @@ public final class InboxConsumer implements Runnable, AutoCloseable {
      *
      * @param consumer the name under which messages are claimed, and the default group id; changing it abandons the
      *     claims
-     * @param dataSource the database of the inbox and the effects; its role needs {@code inbox_consumer}
+     * @param dataSource the database of the inbox and the effects; its role must be able to change the inbox's rows
      */
     public static InboxConsumerBuilder builder(String consumer, DataSource dataSource, MessageHandler handler) {
         return new InboxConsumerBuilder(consumer, dataSource, handler);

@@ -10,8 +10,8 @@ import javax.sql.DataSource;
  * Deletes claims. A duplicate that arrives after its claim was deleted is handled again, so the window must cover topic
  * retention plus the longest outage and replay.
  *
- * <p>Deletes in batches, one transaction each, and never deletes an uncommitted claim. The role must be a member of
- * {@code inbox_consumer}. Thread-safe.
+ * <p>Deletes in batches, one transaction each, and never deletes an uncommitted claim. The role needs
+ * SELECT and DELETE on the inbox. Thread-safe.
  */
 public final class InboxRetention {
 

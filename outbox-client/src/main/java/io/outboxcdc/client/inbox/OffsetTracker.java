@@ -115,7 +115,7 @@ final class OffsetTracker implements Claims {
                                 + inbox.table().related("offset")
                                 + ", so it will not notice if its database loses commits. "
                                 + (stored.access() == OffsetTable.Access.DENIED
-                                        ? "GRANT inbox_consumer TO its role, and disable any row-level security on that table."
+                                        ? "Grant its role SELECT, INSERT and UPDATE there, and disable any row-level security."
                                         : "Apply sql/70_inbox.sql."));
             }
             enabled = granted;

@@ -12,7 +12,7 @@ import javax.sql.DataSource;
 
 /**
  * Lists, retries and discards the failed messages of one consumer. Each call runs in its own transaction and needs the
- * role {@code inbox_consumer}. Thread-safe.
+ * consumer's privileges. Thread-safe.
  */
 public final class WaitingMessages {
 

@@ -8,6 +8,8 @@ import java.util.List;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 
+import static io.outboxcdc.sql.internal.task.store.SupportingTable.ownerSql;
+
 /** Turns PostgreSQL's "permission denied" into the statement that grants the privilege. */
 public final class MissingGrant {
     /** The server names the object only in its message, and without a schema. */
@@ -22,8 +24,8 @@ public final class MissingGrant {
             UNION SELECT CASE WHEN ? THEN format('GRANT SELECT ON %s TO %I;', c.oid::regclass, current_user)
                     WHEN rolsuper THEN format('GRANT SELECT, INSERT, UPDATE, DELETE ON %s TO %I;', c.oid::regclass, current_user)
                     ELSE format('GRANT %I TO %I;', rolname, current_user) END
-                FROM asked JOIN pg_class c ON relname = name JOIN pg_roles r ON r.oid = relowner
-                WHERE kind IN ('table', 'view') AND NOT pg_has_role(relowner, 'USAGE')""";
+                FROM asked JOIN pg_class c ON relname = name JOIN pg_roles r ON r.oid = :owner
+                WHERE kind IN ('table', 'view') AND NOT pg_has_role(r.oid, 'USAGE')""".replace(":owner", ownerSql("c"));
 
     private MissingGrant() {}
 

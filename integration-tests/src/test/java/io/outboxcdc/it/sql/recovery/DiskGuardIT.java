@@ -3,6 +3,7 @@ package io.outboxcdc.it.sql.recovery;
 import io.outboxcdc.delivery.table.MappedTable;
 import io.outboxcdc.delivery.table.OutboxTables;
 import io.outboxcdc.it.fixture.ConnectorVariant;
+import io.outboxcdc.it.sql.fixture.ApplicationTables;
 import io.outboxcdc.it.sql.fixture.EachPostgresVersion;
 import io.outboxcdc.it.sql.fixture.Events;
 import io.outboxcdc.it.sql.fixture.TestDatabase;
@@ -66,6 +67,17 @@ class DiskGuardIT extends EachPostgresVersion {
         assertRecorded();
         assertThat(database.one("SELECT count(*) FROM outbox")).isEqualTo("2");
         assertThat(isAnnounced()).isTrue();
+    }
+
+    @ParameterizedTest
+    @CsvSource({"SELECT FROM outbox, DROPPED", "DELETE FROM outbox, KEPT", "TRUNCATE outbox, KEPT"})
+    void anAdoptedOutboxKeepsTheSlotOnlyIfItsOwnerDeleted(String statement, State expected) throws Exception {
+        ApplicationTables.create(database, "outbox");
+        install();
+
+        database.runAs(ApplicationTables.OWNER, Events.INSERT, statement);
+
+        assertThat(restarted().check(DUE).state()).isEqualTo(expected);
     }
 
     @Test

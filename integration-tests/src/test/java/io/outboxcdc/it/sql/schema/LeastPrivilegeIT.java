@@ -32,15 +32,13 @@ class LeastPrivilegeIT extends EachPostgresVersion {
     }
 
     @Test
-    void aWriterInsertsAndDoesNothingElse() throws SQLException {
+    void aWriterInsertsAndReadsAndDoesNothingElse() throws SQLException {
         apply();
 
-        database.runAs("shop", Events.INSERT);
+        database.runAs("shop", Events.INSERT + " RETURNING *");
 
         assertThat(database.insertsInSlot()).isEqualTo(1);
         for (String forbidden : List.of(
-                "SELECT FROM outbox",
-                Events.INSERT + " RETURNING id",
                 "UPDATE outbox SET payload = '{}'",
                 "DELETE FROM outbox",
                 "TRUNCATE outbox",
@@ -50,6 +48,17 @@ class LeastPrivilegeIT extends EachPostgresVersion {
                     .as(forbidden)
                     .hasMessageContaining(DENIED);
         }
+    }
+
+    @Test
+    void aWritersRevokedSelectStaysRevoked() throws SQLException {
+        apply();
+        database.run("REVOKE SELECT ON outbox FROM outbox_writer");
+
+        database.apply();
+
+        database.runAs("shop", Events.INSERT);
+        assertThatThrownBy(() -> database.runAs("shop", "SELECT FROM outbox")).hasMessageContaining(DENIED);
     }
 
     @Test

@@ -110,12 +110,21 @@ class SharedRolesIT {
     }
 
     @Test
-    void aSecondInboxIsRefusedUntilItHasAName() throws Exception {
+    void aSecondInboxGetsNoRolesOfTheFirst() throws Exception {
         apply(shop, "--only inbox").expect(0);
 
-        assertThat(apply(billing, "--only inbox").expect(1).errors()).contains(shop.name(), "--name");
-        assertThatThrownBy(() -> billing.apply(SqlScripts.bundled().only("70_inbox.sql")))
-                .hasMessageContaining("--name");
+        assertThat(apply(billing, "--only inbox").expect(0).everything()).contains(shop.name(), "GRANT SELECT");
+
+        shop.run("GRANT inbox_consumer TO shop_app");
+        billing.run(
+                "GRANT CONNECT ON DATABASE " + billing.name() + " TO billing_app",
+                "GRANT SELECT, INSERT, UPDATE, DELETE ON inbox, inbox_message, inbox_offset TO billing_app");
+        assertIsolated("DELETE FROM inbox_message");
+    }
+
+    @Test
+    void aNamedInboxGetsRolesOfItsOwn() throws Exception {
+        apply(shop, "--only inbox").expect(0);
 
         apply(billing, "--only inbox --name billing").expect(0);
         shop.run("GRANT inbox_consumer TO shop_app", "GRANT billing_inbox_consumer TO billing_app");

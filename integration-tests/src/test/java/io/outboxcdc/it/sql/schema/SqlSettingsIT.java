@@ -154,12 +154,10 @@ class SqlSettingsIT {
                         + " aggregate_id text, event_type text, payload jsonb, headers jsonb, created_at timestamptz)",
                 "ALTER TABLE outbox OWNER TO shop");
 
-        assertThatThrownBy(database::apply)
-                .hasMessageContaining("table public.outbox belongs to shop")
-                .hasMessageContaining("ALTER TABLE public.outbox OWNER TO outbox_owner");
-        database.run("ALTER TABLE public.outbox OWNER TO outbox_owner");
-
         assertThat(database.apply()).hasSameSizeAs(ScriptFolder.all());
+
+        assertThat(database.one("SELECT tableowner FROM pg_tables WHERE tablename = 'outbox'"))
+                .isEqualTo("shop");
     }
 
     @Test

@@ -15,6 +15,8 @@ import java.sql.SQLException;
 import java.util.List;
 import java.util.Optional;
 
+import static io.outboxcdc.sql.internal.task.store.SupportingTable.ownerSql;
+
 /** Finds what keeps a pipeline from publishing a recovery list. Each obstacle completes the sentence "Rows are reinserted, because". */
 public record ListSupport(Connection connection, OutboxTables captured) {
     private static final String OF_OUTBOX = """
@@ -23,21 +25,21 @@ public record ListSupport(Connection connection, OutboxTables captured) {
                         JOIN pg_class part ON part.oid = relid JOIN pg_namespace space ON space.oid = part.relnamespace
                         JOIN pg_publication_tables ON (pubname, schemaname, tablename) = (?, space.nspname, part.relname))
                     THEN 'is published under the names of its partitions'
-                WHEN ? AND NOT pg_has_role(c.relowner, 'USAGE') THEN 'belongs to a role whose privileges this login lacks'
+                WHEN ? AND NOT pg_has_role(%s, 'USAGE') THEN 'belongs to a role whose privileges this login lacks'
                 WHEN EXISTS (SELECT FROM pg_roles r WHERE rolname = ? AND NOT has_schema_privilege(r.oid, n.oid, 'USAGE'))
                     THEN 'is in a schema on which the connector lacks USAGE' END
-            FROM pg_class c JOIN pg_namespace n ON n.oid = c.relnamespace WHERE c.oid = ?::regclass""";
+            FROM pg_class c JOIN pg_namespace n ON n.oid = c.relnamespace WHERE c.oid = ?::regclass""".formatted(ownerSql("c"));
 
     /** The list's functions read the rows as the owner of the first outbox. */
     private static final String OF_SOURCE = """
             SELECT CASE
-                WHEN source.relowner <> first.relowner THEN 'has another owner than ' || first.oid::regclass
-                WHEN source.relrowsecurity AND source.relforcerowsecurity THEN 'forces row-level security on its owner'
+                WHEN %1$s <> %2$s THEN 'has another owner than ' || first.oid::regclass
+                WHEN source.relrowsecurity AND (source.relforcerowsecurity OR source.relowner <> %1$s) THEN 'forces row-level security on its owner'
                 WHEN EXISTS (
                     SELECT FROM pg_attribute WHERE attrelid IN (source.oid, outbox.oid) AND source.oid <> outbox.oid AND attnum > 0 AND NOT attisdropped
                     GROUP BY attname, atttypid HAVING count(*) = 1) THEN 'has other columns than the outbox' END
             FROM pg_class source, pg_class outbox, pg_class first
-            WHERE source.oid = ?::regclass AND outbox.oid = ?::regclass AND first.oid = ?::regclass""";
+            WHERE source.oid = ?::regclass AND outbox.oid = ?::regclass AND first.oid = ?::regclass""".formatted(ownerSql("source"), ownerSql("first"));
 
     private static final String SOURCES =
             "SELECT from_relid::regclass::text FROM %s WHERE target = ? GROUP BY from_relid";

@@ -96,7 +96,9 @@ final class CatalogSql {
                 ARRAY(SELECT DISTINCT CASE grantee WHEN 0 THEN 'PUBLIC' ELSE pg_get_userbyid(grantee)::text END
                     FROM (SELECT c.relacl UNION ALL SELECT attacl FROM pg_attribute WHERE attrelid = c.oid AND NOT attisdropped) a (acl),
                         aclexplode(acl)
-                    WHERE grantee <> c.relowner AND privilege_type IN ('SELECT', 'INSERT') ORDER BY 1) AS grantees
+                    WHERE grantee <> c.relowner AND privilege_type IN ('SELECT', 'INSERT') AND NOT EXISTS (
+                        SELECT FROM pg_auth_members WHERE member = grantee AND pg_get_userbyid(roleid) ~ 'outbox_writer$'
+                            AND has_table_privilege(roleid, c.oid, 'INSERT')) ORDER BY 1) AS grantees
             FROM pg_class c LEFT JOIN members m ON m.prrelid = c.oid AND m.prpubid = (SELECT oid FROM pub)
             WHERE c.oid = ANY (?::oid[]) ORDER BY c.relnamespace, c.relname
             """.formatted(SHARD.existsSql("c"), SLOT.existsSql("c"));

@@ -13,7 +13,7 @@ import java.util.Optional;
  * @param relations the table, followed by its partitions at all levels
  * @param rowFilter the publication's condition, unless other filtered publications share the table
  * @param ofRelay whether the polling relay publishes it
- * @param grantees the roles besides the owner that may read or insert rows, or {@code PUBLIC}
+ * @param grantees the roles besides the owner and the members of the writer role that may read or insert rows, or {@code PUBLIC}
  * @param hasRegistry whether our scripts have installed it, so that retention waits for a replay
  */
 public record CatalogTable(

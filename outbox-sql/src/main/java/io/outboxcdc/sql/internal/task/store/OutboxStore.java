@@ -27,11 +27,11 @@ public final class OutboxStore {
                     WHERE attrelid = r.oid AND attacl IS NOT NULL AND has_column_privilege(r.oid, attnum, p)) ELSE '{}' END,
                 r.relowner = o.relowner, pg_has_role(o.relowner, r.relowner, 'MEMBER'), pg_has_role(r.relowner, 'USAGE'),
                 ARRAY(SELECT pubname::text FROM pg_publication_rel JOIN pg_publication p ON p.oid = prpubid WHERE prrelid = o.oid)
-            FROM (%s) AS r JOIN pg_namespace n ON n.oid = r.relnamespace
+            FROM (%%s) AS r JOIN pg_namespace n ON n.oid = r.relnamespace
             LEFT JOIN LATERAL (
-                SELECT oid, relowner FROM pg_class WHERE (relnamespace, relname) = (n.oid, outbox::name) OFFSET 0) AS o ON true
+                SELECT oid, %s AS relowner FROM pg_class c WHERE (relnamespace, relname) = (n.oid, outbox::name) OFFSET 0) AS o ON true
             WHERE EXISTS (SELECT FROM pg_attribute WHERE attrelid = r.oid AND attname = marker OFFSET 0)
-            ORDER BY 1, 2""";
+            ORDER BY 1, 2""".formatted(SupportingTable.ownerSql("c"));
 
     /** {@code OFFSET 0} keeps the planner from scanning the catalog, here and above. */
     private static final String OF_OUTBOX = DESCRIBE.formatted("""

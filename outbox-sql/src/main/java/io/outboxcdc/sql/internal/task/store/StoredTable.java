@@ -8,7 +8,7 @@ import java.util.function.BiFunction;
  *
  * @param columns empty if the table does not exist, or is a user's own
  * @param privileges such as {@code USAGE} of its schema, {@code DELETE}, or {@code UPDATE receipt} for one column
- * @param ownedLikeOutbox whether it has the outbox's owner. Otherwise another role may have created it, to have its code run
+ * @param ownedLikeOutbox whether it has the outbox's {@link SupportingTable#ownerSql acting owner}. Otherwise another role may have created it, to have its code run
  * @param ownedByOutboxRole whether the outbox's owner is at least a member of its owner
  * @param ownedBySession whether the session's role has its owner's privileges
  * @param publications those to which the outbox was added by name

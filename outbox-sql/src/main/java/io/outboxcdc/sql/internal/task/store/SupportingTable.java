@@ -78,6 +78,16 @@ public enum SupportingTable {
                     WHERE (supporting.relnamespace, supporting.relname) = (%2$s.relnamespace, %2$s.relname || '%3$s'))""".formatted(marker, outbox, suffix());
     }
 
+    /**
+     * For a catalog query: the role that acts as the owner of this {@code pg_class} alias, and so owns its supporting tables. An adopted
+     * outbox stays the application's. Its grant of TRIGGER, which lets a role run code in every write, names ours.
+     */
+    public static String ownerSql(String outbox) {
+        return """
+                coalesce((SELECT grantee FROM aclexplode(%1$s.relacl) WHERE privilege_type = 'TRIGGER'
+                    AND pg_get_userbyid(grantee) ~ '(^|_)outbox_owner$' ORDER BY grantee <> %1$s.relowner LIMIT 1), %1$s.relowner)""".formatted(outbox);
+    }
+
     static String quote(String schema, String name) {
         return '"' + schema.replace("\"", "\"\"") + "\".\"" + name.replace("\"", "\"\"") + '"';
     }

@@ -6,6 +6,7 @@ import io.outboxcdc.sql.internal.task.store.StoredTable;
 import java.sql.SQLException;
 
 import static io.outboxcdc.sql.internal.task.store.SupportingTable.RECOVERY;
+import static io.outboxcdc.sql.internal.task.store.SupportingTable.ownerSql;
 
 /** Finds recovery lists without the offset that names them. For a team's own table, no registry records that one is unfinished. */
 final class StoredLists {
@@ -15,9 +16,9 @@ final class StoredLists {
             SELECT FROM pg_class list
             JOIN pg_namespace n ON n.oid = list.relnamespace
             JOIN pg_proc ON (pronamespace, proname) = (n.oid, (list.relname || '_open')::name)
-            JOIN pg_class outbox ON (outbox.relnamespace, outbox.relowner) = (n.oid, list.relowner)
+            JOIN pg_class outbox ON (outbox.relnamespace, %s) = (n.oid, list.relowner)
             JOIN pg_publication_tables ON (pubname, schemaname, tablename) = (?, nspname, outbox.relname)
-            WHERE list.oid = to_regclass(?)""";
+            WHERE list.oid = to_regclass(?)""".formatted(ownerSql("outbox"));
 
     private StoredLists() {}
 
