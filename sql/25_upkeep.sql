@@ -160,7 +160,7 @@ COMMENT ON COLUMN public.outbox_upkeep.audit_rows IS
 COMMENT ON COLUMN public.outbox_upkeep.large_row_bytes IS
     'Rows that are larger as JSON stay until the dead-letter topic was checked. NULL: no row waits for that check.';
 COMMENT ON COLUMN public.outbox_upkeep.require_audit IS
-    'false: while no audit runs, expired rows are deleted without a comparison with Kafka, even if their topic was lost.';
+    'false: expired rows that no running audit covers are deleted without a comparison with Kafka, even if their topic was lost.';
 COMMENT ON TABLE public.outbox_letter_scan IS 'How far dead letters were read into outbox_kept_row.';
 COMMENT ON TABLE public.outbox_kept_row IS 'Events with an unresolved dead letter. Retention keeps their rows.';
 COMMENT ON TABLE public.outbox_kept_copy IS 'Copies of kept rows whose dead letters are incomplete, for redrive --rebuild.';
@@ -460,7 +460,8 @@ BEGIN
         before_xid := latest.before_xid;
         taken_at := latest.taken_at;
         reason := format('the audit has not compared all rows since %s; run the monitor, or outboxctl maintain with access to '
-            'Connect and Kafka, or skip them with: DELETE FROM %s WHERE pipeline = %L', date_trunc('second', taken_at), audit.marks, audit.pipeline);
+            'Connect and Kafka, or skip them with: UPDATE %s SET require_audit = false; DELETE FROM %s WHERE pipeline = %L',
+            date_trunc('second', taken_at), 'public.outbox_upkeep'::regclass, audit.marks, audit.pipeline);
     END LOOP;
 END
 $audited$;

@@ -2,7 +2,7 @@
 -- PostgreSQL 14 to 18. May be applied again at any time. Needs only scripts 10 and 15, so it also suits your own outbox table.
 --
 --   outbox_audit_state  one row per audited pipeline
---   outbox_audit_mark   checkpoints; deleting all of a pipeline restarts its audit from the present, which skips the earlier rows
+--   outbox_audit_mark   checkpoints; deleting all of a pipeline restarts its audit
 --   outbox_audit_event  events that are missing from Kafka, unverified, duplicated, or were held when they were compared
 --
 -- A pipeline is named after its slot, without a shard's suffix. The outbox itself is not changed.

@@ -3,7 +3,6 @@ package io.outboxcdc.delivery.audit;
 import io.outboxcdc.delivery.checkpoint.Checkpoints;
 import io.outboxcdc.delivery.checkpoint.LogPositions;
 import io.outboxcdc.delivery.table.MappedTable;
-import io.outboxcdc.delivery.table.OutboxTables;
 import io.outboxcdc.delivery.table.Transactions;
 import io.outboxcdc.delivery.topic.EventTopics;
 import io.outboxcdc.delivery.topic.TopicLog;
@@ -13,6 +12,8 @@ import io.outboxcdc.pipeline.model.Destination;
 import io.outboxcdc.pipeline.operation.OperationException;
 import io.outboxcdc.pipeline.postgres.Sql;
 import io.outboxcdc.sql.TableName;
+import io.outboxcdc.sql.internal.task.store.OutboxStore;
+import io.outboxcdc.sql.internal.task.store.StoredTable;
 
 import java.io.File;
 import java.sql.Connection;
@@ -27,14 +28,25 @@ import java.util.Set;
 import java.util.stream.Collectors;
 
 import static io.outboxcdc.sql.internal.task.store.SupportingTable.AUDIT_MARK;
+import static io.outboxcdc.sql.internal.task.store.SupportingTable.UPKEEP;
 
 /** Stores an audit's first checkpoint. */
 record AuditStart(AuditStore store, AuditScope scope, TopicLog log) {
 
-    /** The first transaction after a table's creation. Unlike its row in {@code pg_class}, its type is rarely rewritten. */
+    /**
+     * The first transaction after the creation of the checkpoints' table. Unlike its row in {@code pg_class}, its type is rarely
+     * rewritten. If it has checkpoints, a logical restore has copied them, and may have loaded the rows in that same transaction.
+     */
     private static final String AFTER_CREATION = """
-            SELECT CASE WHEN age(xmin) BETWEEN 0 AND %d THEN %s + 1 ELSE pg_snapshot_xmax(pg_current_snapshot())::text::bigint - %1$d END
+            SELECT CASE WHEN age(xmin) BETWEEN 0 AND %d THEN %s + (NOT EXISTS (SELECT FROM %%s WHERE xmin <> written_xid))::int
+                ELSE pg_snapshot_xmax(pg_current_snapshot())::text::bigint - %1$d END
             FROM pg_type WHERE typrelid = ?::regclass""".formatted(Transactions.MAX_AGE, Transactions.full("xmin"));
+
+    /** Twice the 200 bytes that a comparison sorts for each event. Without statistics, twice the table's size. */
+    private static final String SORT_BYTES = """
+            SELECT sum(pg_relation_size(oid)
+                * CASE WHEN reltuples > 0 AND relpages > 0 THEN least(2, 400 * reltuples / relpages / 8192) ELSE 2 END)::bigint
+            FROM pg_class WHERE oid = ?::regclass OR oid IN (SELECT relid FROM pg_partition_tree(?::regclass))""";
 
     private static final String OLDEST_ROW =
             "SELECT greatest(least(min(created), now()), 'epoch') FROM (%s) AS event (created) HAVING count(*) > 0";
@@ -87,21 +99,33 @@ record AuditStart(AuditStore store, AuditScope scope, TopicLog log) {
 
     /**
      * A checkpoint before the existing rows that our retention will delete, so that the first window compares them. Rows that
-     * precede the audit's tables can precede the slot too, and so were never meant to be in Kafka. Empty for a restart, which is how
-     * an operator skips rows, and if the comparison could fill the disk on which it sorts.
+     * precede the audit's tables can precede the slot too, and so were never meant to be in Kafka. Retention takes all earlier rows
+     * for compared, so a restart, or a lack of space for sorting, skips rows only if no outbox requires an audit.
      */
     private Optional<Checkpoint> beforeRetainedRows() throws SQLException {
         Connection connection = store.connection();
-        long space = new File(System.getProperty("java.io.tmpdir")).getUsableSpace();
-        if (store.hasBegun() || scope.bytes(connection) > space / 2) {
-            return Optional.empty();
-        }
+        boolean required = false;
+        long sortBytes = 0;
         for (TableName outbox : scope.ids()) {
-            if (!OutboxTables.hasMaintenance(connection, outbox)) {
+            StoredTable upkeep = OutboxStore.probe(connection, outbox, UPKEEP);
+            if (!upkeep.exists()) {
                 return Optional.empty();
             }
+            required |= requiresAudit(upkeep);
+            sortBytes += Sql.number(connection, SORT_BYTES, outbox.sql(), outbox.sql());
         }
-        long xid = Sql.number(connection, AFTER_CREATION, store.table(AUDIT_MARK));
+        File folder = new File(System.getProperty("java.io.tmpdir"));
+        boolean fits = sortBytes <= folder.getUsableSpace();
+        if (!required && (store.hasBegun() || !fits)) {
+            return Optional.empty();
+        }
+        if (!fits) {
+            throw new CannotAuditException("comparing the existing rows needs " + Math.ceilDiv(sortBytes, 1 << 20)
+                    + " MB free in java.io.tmpdir (" + folder
+                    + "); provide that, or set require_audit to false to skip them");
+        }
+        String marks = store.table(AUDIT_MARK);
+        long xid = Sql.number(connection, AFTER_CREATION.formatted(marks), marks);
         String times = scope.tables().stream()
                 .map(table -> "SELECT " + table.time().orElse("now()") + " FROM " + table.name() + " WHERE "
                         + Transactions.since("xmin", xid))
@@ -111,5 +135,10 @@ record AuditStart(AuditStore store, AuditScope scope, TopicLog log) {
                 OLDEST_ROW.formatted(times),
                 row -> row.getObject(1, OffsetDateTime.class).toInstant());
         return oldest.map(time -> Checkpoint.first(xid, time));
+    }
+
+    private boolean requiresAudit(StoredTable upkeep) throws SQLException {
+        String optedOut = "EXISTS (SELECT FROM " + upkeep.sql() + " WHERE NOT require_audit)";
+        return upkeep.has("require_audit") && !(upkeep.isReadable() && Sql.isTrue(store.connection(), optedOut));
     }
 }

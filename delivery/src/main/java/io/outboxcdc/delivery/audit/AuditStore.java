@@ -150,15 +150,26 @@ record AuditStore(Connection connection, AuditFindingsTable findings) {
             if (first) {
                 Mark now = Mark.take(connection);
                 Checkpoint checkpoint = earlier.orElse(Checkpoint.first(now.xid(), now.time()));
-                Sql.execute(connection, "DELETE FROM " + table(AUDIT_MARK) + " WHERE pipeline = ?", pipeline());
-                Sql.execute(
-                        connection,
-                        "UPDATE " + table(AUDIT_STATE)
-                                + " SET routing = ?, routed_xid = 0, doubt = '', doubted_at = NULL, routed_at = "
-                                + (hasRows ? Sql.timestamp(checkpoint.time()) : "NULL")
-                                + " WHERE pipeline = ?",
-                        routing,
-                        pipeline());
+                boolean restored =
+                        Sql.execute(connection, "DELETE FROM " + table(AUDIT_MARK) + " WHERE pipeline = ?", pipeline())
+                                > 0;
+                if (earlier.isEmpty() || !hasBegun()) {
+                    Sql.execute(
+                            connection,
+                            "UPDATE " + table(AUDIT_STATE)
+                                    + " SET routing = ?, routed_xid = 0, doubt = '', doubted_at = NULL, routed_at = "
+                                    + (hasRows ? Sql.timestamp(checkpoint.time()) : "NULL")
+                                    + " WHERE pipeline = ?",
+                            routing,
+                            pipeline());
+                } else if (restored) {
+                    // Transactions were renumbered, so only routed_at still shows which rows had an earlier routing.
+                    Sql.execute(
+                            connection,
+                            "UPDATE " + table(AUDIT_STATE)
+                                    + " SET routed_xid = 0 WHERE pipeline = ? AND routed_xid > 0",
+                            pipeline());
+                }
                 add(checkpoint, earlier.isPresent() ? LogPositions.NONE : positions, positions, "");
             }
             return first;

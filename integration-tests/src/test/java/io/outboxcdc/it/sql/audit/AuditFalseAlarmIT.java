@@ -4,6 +4,7 @@ import io.outboxcdc.delivery.audit.Audit;
 import io.outboxcdc.delivery.audit.RoutingChange;
 import io.outboxcdc.health.verdict.Health;
 import io.outboxcdc.it.sql.fixture.AuditedDatabase;
+import io.outboxcdc.it.sql.fixture.Upkeep;
 import io.outboxcdc.pipeline.postgres.DatabaseAddress;
 import io.outboxcdc.service.PostgresUrl;
 import org.junit.jupiter.api.Tag;
@@ -28,7 +29,7 @@ class AuditFalseAlarmIT extends AuditedDatabase {
         deliver(1000);
         audit = newAudit(0);
         round();
-        database.run("DELETE FROM outbox_audit_mark");
+        database.run(Upkeep.WITHOUT_AUDIT, "DELETE FROM outbox_audit_mark");
         round();
         assertThat(stage().health()).isEqualTo(Health.NOT_MONITORED);
         deliver(5);
@@ -143,9 +144,9 @@ class AuditFalseAlarmIT extends AuditedDatabase {
         assertThat(facts().progress().orElseThrow().verified()).isEqualTo(12);
 
         database.run("UPDATE outbox SET id = id", "UPDATE outbox_audit_mark SET before_xid = before_xid");
-        kafka.visible.clear();
         assertThat(facts().progress()).isEmpty();
         assertThat(missing()).isEmpty();
+        assertThat(facts().progress().orElseThrow().verified()).isEqualTo(12);
     }
 
     @Test

@@ -38,7 +38,7 @@ class AuditRetentionIT extends AuditedDatabase {
         assertAllAreDeleted();
 
         String reason = assertANewRowIsKept();
-        database.run(reason.substring(reason.indexOf("DELETE")));
+        database.run(reason.substring(reason.indexOf("UPDATE")));
         round();
         awaitAllDeleted();
     }

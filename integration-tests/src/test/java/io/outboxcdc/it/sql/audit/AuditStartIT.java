@@ -9,11 +9,14 @@ import org.apache.kafka.common.errors.TopicAuthorizationException;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
+import org.junit.jupiter.params.provider.EnumSource;
 import org.junit.jupiter.params.provider.ValueSource;
 
 import java.sql.SQLException;
 import java.time.Duration;
 import java.util.List;
+import java.util.UUID;
 
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
@@ -55,17 +58,8 @@ class AuditStartIT extends AuditedDatabase {
     @ValueSource(strings = {"none", "day"})
     void earlierRowsOfADeletedTopicStayUntilTheyArrive(String partitionBy) throws Exception {
         install(partitionBy);
-        List<String> lost = expiredRows("order", 3);
 
-        await().pollInSameThread().pollInterval(Duration.ofMillis(1)).until(() -> {
-            maintain();
-            return facts().missing().count() == 3;
-        });
-        maintain();
-
-        assertThat(database.query("SELECT id FROM outbox")).hasSameElementsAs(lost);
-        kafka.publish(ORDERS, lost);
-        awaitMaintained();
+        assertKeptUntilTheyArrive(expiredRows("lost", 3));
     }
 
     @Test
@@ -89,13 +83,92 @@ class AuditStartIT extends AuditedDatabase {
 
     @Test
     void rowsFromBeforeTheInstallationAreNotExpectedInKafka() throws Exception {
-        install("none");
-        database.run("DROP TABLE outbox_audit_state, outbox_audit_mark, outbox_audit_event");
-        expiredRows("order", 2);
-        install("none");
+        installBesideRows();
 
         awaitMaintained();
 
+        assertThat(facts().missing().count()).isZero();
+    }
+
+    @ParameterizedTest
+    @CsvSource({"RESTART, none", "RESTART, day", "RESTORE, none", "RESTORE_IN_ONE_TRANSACTION, none"})
+    void anInterruptedAuditComparesTheRowsThatItHadNotReached(Interruption interruption, String partitionBy)
+            throws Exception {
+        install(partitionBy);
+        commandRound();
+        writeAndLetKafkaRemoveRecords();
+        List<String> lost = expiredRows("lost", 3);
+
+        interrupt(interruption);
+
+        assertKeptUntilTheyArrive(lost);
+    }
+
+    @Test
+    void aRestartExpectsNoRowsFromBeforeTheInstallation() throws Exception {
+        installBesideRows();
+        commandRound();
+        kafka.publish(ORDERS, expiredRows("order", 2));
+
+        interrupt(Interruption.RESTART);
+
+        awaitMaintained();
+        assertThat(database.query("SELECT event_id FROM outbox_audit_event")).isEmpty();
+    }
+
+    /** A restore gives them the same transaction ids as later rows, and their time can be a backdated row's. */
+    @Test
+    void rowsFromBeforeTheInstallationAreNoLossAfterARestore() throws Exception {
+        List<String> earlier = installBesideRows();
+        commandRound();
+        kafka.publish(ORDERS, expiredRows("order", 2));
+
+        interrupt(Interruption.RESTORE);
+
+        awaitOnlyUnverified(earlier);
+    }
+
+    @ParameterizedTest
+    @EnumSource
+    void rowsOfAnEarlierRoutingAreNoLossAfterAnInterruption(Interruption interruption) throws Exception {
+        install("none");
+        audit = newAudit(Audit.SMALL_TABLE_BYTES);
+        round();
+        List<String> rerouted = expiredRows("order", 2);
+        kafka.publish(ORDERS, rerouted);
+        connector.put("transforms.outbox.route.topic.replacement", "shop.$1");
+        kafka.publish("shop.order", expiredRows("order", 2));
+        round();
+        round();
+
+        interrupt(interruption);
+
+        awaitOnlyUnverified(rerouted);
+    }
+
+    @Test
+    void rowsThatCannotBeSortedStayUntilThereIsSpace() throws Exception {
+        install("none");
+        List<String> lost = expiredRows("lost", 3);
+
+        withoutTemporarySpace(() -> {
+            assertThatThrownBy(this::commandRound).matches(Audit::isImpossible).hasMessageContaining("java.io.tmpdir");
+            assertThat(database.one("SELECT kept_because FROM outbox_delete_old()"))
+                    .contains("require_audit");
+        });
+
+        assertKeptUntilTheyArrive(lost);
+    }
+
+    @Test
+    void rowsThatCannotBeSortedAreSkippedIfNoAuditIsRequired() throws Exception {
+        install("none");
+        expiredRows("order", 2);
+        database.run(Upkeep.WITHOUT_AUDIT);
+
+        withoutTemporarySpace(this::commandRound);
+
+        awaitMaintained();
         assertThat(facts().missing().count()).isZero();
     }
 
@@ -138,6 +211,68 @@ class AuditStartIT extends AuditedDatabase {
 
     private interface Job {
         void run() throws Exception;
+    }
+
+    /** How an audit loses its checkpoints. */
+    enum Interruption {
+        RESTART,
+        RESTORE,
+        RESTORE_IN_ONE_TRANSACTION
+    }
+
+    /** A restore creates the tables, and then writes every row with a new transaction id. */
+    private void interrupt(Interruption interruption) throws SQLException {
+        String create =
+                "ALTER TABLE outbox_audit_mark RENAME TO dumped; ALTER TABLE dumped RENAME TO outbox_audit_mark";
+        String load = "UPDATE outbox SET id = id; UPDATE outbox_audit_mark SET before_xid = before_xid";
+        switch (interruption) {
+            case RESTART -> database.run("DELETE FROM outbox_audit_mark");
+            case RESTORE -> database.run(create, load);
+            case RESTORE_IN_ONE_TRANSACTION -> database.run("BEGIN; " + create + "; " + load + "; COMMIT");
+        }
+    }
+
+    /** A folder that does not exist has no usable space. */
+    private static void withoutTemporarySpace(Job job) throws Exception {
+        String folder = System.getProperty("java.io.tmpdir");
+        System.setProperty("java.io.tmpdir", folder + "/" + UUID.randomUUID());
+        try {
+            job.run();
+        } finally {
+            System.setProperty("java.io.tmpdir", folder);
+        }
+    }
+
+    private List<String> installBesideRows() throws SQLException {
+        install("none");
+        database.run("DROP TABLE outbox_audit_state, outbox_audit_mark, outbox_audit_event");
+        List<String> earlier = expiredRows("order", 2);
+        install("none");
+        return earlier;
+    }
+
+    /** The rows have the type {@code lost}. */
+    private void assertKeptUntilTheyArrive(List<String> lost) throws Exception {
+        await().pollInSameThread().pollInterval(Duration.ofMillis(1)).until(() -> {
+            maintain();
+            return facts().missing().count() > 0
+                    || database.query("SELECT id FROM outbox").isEmpty();
+        });
+        maintain();
+
+        assertThat(database.query("SELECT id FROM outbox")).containsAll(lost);
+        assertThat(database.query("SELECT event_id FROM outbox_audit_event")).hasSameElementsAs(lost);
+        kafka.publish("outbox.event.lost", lost);
+        awaitMaintained();
+    }
+
+    private void awaitOnlyUnverified(List<String> ids) throws SQLException {
+        await().pollInSameThread().pollInterval(Duration.ofMillis(1)).untilAsserted(() -> {
+            maintain();
+            assertThat(database.query("SELECT id FROM outbox")).hasSameElementsAs(ids);
+        });
+        assertThat(facts().missing().count()).isZero();
+        assertThat(facts().unverified().count()).isEqualTo(ids.size());
     }
 
     private void install(String partitionBy) throws SQLException {
