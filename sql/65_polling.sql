@@ -194,6 +194,10 @@ BEGIN
         lost_at        timestamptz,
         PRIMARY KEY (topic, aggregate_type, topic_id)
     );
+    -- By partition, the offset after the last acknowledged record. A topic that Kafka truncates before it is lost too.
+    IF NOT EXISTS (SELECT FROM pg_attribute WHERE attrelid = 'public.outbox_relay_topic'::regclass AND attname = 'end_offsets') THEN
+        ALTER TABLE public.outbox_relay_topic ADD COLUMN end_offsets jsonb NOT NULL DEFAULT '{}';
+    END IF;
     SELECT count(*) INTO shards FROM public.outbox_shard;
     IF shards = 0 THEN
         shards := coalesce(shards_setting, '4')::int;
@@ -340,7 +344,7 @@ BEGIN
         ON public.outbox TO outbox_monitor;
     COMMENT ON TABLE public.outbox_shard IS 'Leases of the polling relay, and the last batch of each shard marked as published.';
     COMMENT ON TABLE public.outbox_relay IS 'Running instances of the polling relay.';
-    COMMENT ON TABLE public.outbox_relay_topic IS 'The topics that the polling relay has published to, and which of them were deleted.';
+    COMMENT ON TABLE public.outbox_relay_topic IS 'The topics that the polling relay has published to, and which of them were deleted or truncated.';
     COMMENT ON COLUMN public.outbox.published_at IS
         'When the relay published the event; NULL if pending, infinity if held. If the column has a default, the relay ignores new events.';
 END

@@ -1184,7 +1184,7 @@ tests:
               severity: page
               database: shop
             exp_annotations:
-              summary: "Events have waited five minutes for the polling relay, or their topic was deleted (database shop)"
+              summary: "Events have waited five minutes for the polling relay, or Kafka has lost them (database shop)"
               runbook_url: docs/how-to/react-to-a-slot-alert.md#outboxrelayverylate
   - name: OutboxRelayVeryLate does not fire on the look-alike
     interval: 1m

@@ -424,7 +424,7 @@ groups:
         labels:
           severity: page
         annotations:
-          summary: Events have waited five minutes for the polling relay, or their topic was deleted (database {{ $labels.database }})
+          summary: Events have waited five minutes for the polling relay, or Kafka has lost them (database {{ $labels.database }})
           runbook_url: docs/how-to/react-to-a-slot-alert.md#outboxrelayverylate
       - alert: OutboxEventsMissing
         expr: '(outbox_slot_audit_missing_events > 0) or (max without (alertname, alertstate, severity) (ALERTS{alertname="OutboxEventsMissing", alertstate="firing"}) and on (database, slot) max by (database, slot) (outbox_slot_state{state="UNKNOWN"}) == 1)'

@@ -18,6 +18,7 @@ import io.outboxcdc.relay.serve.Pages;
 import io.outboxcdc.relay.serve.RelayMetric;
 import io.outboxcdc.relay.shard.RelayContext;
 import io.outboxcdc.relay.shard.Shards;
+import io.outboxcdc.router.internal.connector.acks.KafkaLogs;
 import io.outboxcdc.service.ConfigurationException;
 import io.outboxcdc.service.Daemons;
 import io.outboxcdc.service.ReadOnlyServer;
@@ -159,7 +160,8 @@ public final class PollingRelay implements AutoCloseable {
                     admin,
                     new Topics(admin, configuration.topics()),
                     cluster,
-                    new TopicWatch(cluster),
+                    new TopicWatch(
+                            cluster, new KafkaLogs(admin, configuration.kafka().admin())),
                     transactions,
                     new Counts());
         }

@@ -188,7 +188,7 @@ public enum AlertRule {
             PAGE,
             above(Metric.RELAY_OLDEST_EVENT_SECONDS, 300).or(above(Metric.RELAY_LOST_TOPICS, 0)),
             Hold.MINUTE,
-            "Events have waited five minutes for the polling relay, or their topic was deleted"),
+            "Events have waited five minutes for the polling relay, or Kafka has lost them"),
     EVENTS_MISSING(PAGE, above(Metric.AUDIT_MISSING_EVENTS, 0), Hold.NONE, "Committed events are missing from Kafka"),
     EVENTS_DUPLICATED(
             WARNING,

@@ -6,11 +6,11 @@ import io.outboxcdc.stack.LocalStack;
 import java.util.Map;
 
 /** Backs up and restores the data folder of a single broker. */
-final class BrokerDisk {
+public final class BrokerDisk {
 
     private BrokerDisk() {}
 
-    static void backUp(LocalStack stack) throws Exception {
+    public static void backUp(LocalStack stack) throws Exception {
         stack.kafkaProcess().freeze();
         try {
             inBrokerFolder(stack, "cp -a data backup");
@@ -19,7 +19,7 @@ final class BrokerDisk {
         }
     }
 
-    static void restore(LocalStack stack) throws Exception {
+    public static void restore(LocalStack stack) throws Exception {
         stack.kafkaProcess().kill();
         inBrokerFolder(stack, "mv data \"$(mktemp -d lost.XXXX)\" && mv backup data");
         stack.kafkaProcess().start();

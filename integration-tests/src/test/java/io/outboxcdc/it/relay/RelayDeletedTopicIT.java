@@ -1,16 +1,22 @@
 package io.outboxcdc.it.relay;
 
+import io.outboxcdc.it.faults.BrokerDisk;
 import io.outboxcdc.it.fixture.CommandResult;
 import io.outboxcdc.it.fixture.Outboxctl;
 import io.outboxcdc.it.fixture.PrintedAdvice;
 import io.outboxcdc.it.fixture.RelayProcess;
 import io.outboxcdc.it.fixture.TestKafka;
 import io.outboxcdc.it.fixture.TestStacks;
+import io.outboxcdc.it.fixture.Topics;
 import io.outboxcdc.stack.PostgresAddress;
 import org.apache.kafka.clients.admin.Admin;
+import org.apache.kafka.clients.admin.RecordsToDelete;
+import org.apache.kafka.common.TopicPartition;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
 
 import java.io.IOException;
 import java.sql.SQLException;
@@ -21,7 +27,7 @@ import static io.outboxcdc.it.fixture.TestStacks.SOON;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
-/** After a topic is deleted, the outbox has the last copy of its events, which the relay's retention must keep. */
+/** After a topic is deleted or truncated, the outbox has the last copy of its events, which the relay's retention must keep. */
 @Tag("full")
 class RelayDeletedTopicIT extends OnRelayStack {
 
@@ -95,6 +101,70 @@ class RelayDeletedTopicIT extends OnRelayStack {
         }
     }
 
+    /** One topic stays shorter than it was, and new events fill the other before any cleanup looks at it. */
+    @ParameterizedTest
+    @ValueSource(strings = {"exactly-once", "at-least-once"})
+    void theRowsThatARestoredDiskLacksStayUntilThePrintedReplayHasRun(String delivery) throws Exception {
+        String idle = "idle-" + delivery;
+        String busy = "busy-" + delivery;
+        String intact = "intact-" + delivery;
+        Map<String, String> withoutCleanup = Map.of("delivery.guarantee", delivery, "cleanup.interval.ms", "3600000");
+        stack.relay("before-" + delivery, withoutCleanup);
+        for (String type : List.of(idle, busy, intact)) {
+            publish(type, EVENTS);
+        }
+        BrokerDisk.backUp(stack.parts());
+        publish(idle, EVENTS);
+        publish(busy, EVENTS);
+        stack.stopRelays();
+        BrokerDisk.restore(stack.parts());
+        stack.relay("after-" + delivery, withoutCleanup);
+        publish(busy, 3 * EVENTS);
+        assertThat(eventsInKafka(idle)).isEqualTo(EVENTS);
+        assertThat(eventsInKafka(busy)).isEqualTo(4 * EVENTS);
+        outbox.execute(EXPIRE);
+
+        RelayProcess relay = relay("cleaning-" + delivery);
+
+        awaitRows(intact, 0);
+        assertThat(List.of(rows(idle), rows(busy))).containsExactly(2L * EVENTS, 5L * EVENTS);
+        relay.awaitMetric(LOST_TOPICS, 2);
+        assertThat(outboxctl("status").text()).contains("FAILING", idle, busy);
+
+        for (String type : List.of(idle, busy)) {
+            String replay = relay.awaitOutput("outboxctl (replay \\S*" + type + ".*?)\\. To")
+                    .group(1);
+            outboxctl(replay + " --yes").expect(0);
+        }
+
+        relay.awaitMetric(LOST_TOPICS, 0);
+        assertThat(eventsInKafka(idle)).isEqualTo(2 * EVENTS);
+        assertThat(eventsInKafka(busy)).isEqualTo(5 * EVENTS);
+        outbox.execute(EXPIRE);
+        awaitRows(idle, 0);
+        awaitRows(busy, 0);
+    }
+
+    @Test
+    void aPurgeAndAKilledBrokerAreNoLoss() throws Exception {
+        RelayProcess relay = relay("purged");
+        relay("purged-peer");
+        publish("purged", EVENTS);
+        try (Admin admin = TestKafka.of(stack.parts()).admin()) {
+            admin.deleteRecords(Map.of(new TopicPartition("outbox.event.purged", 0), RecordsToDelete.beforeOffset(-1)))
+                    .all()
+                    .get();
+        }
+        stack.parts().kafkaProcess().kill();
+        stack.parts().kafkaProcess().start();
+
+        publish("purged", EVENTS);
+        outbox.execute(EXPIRE);
+
+        awaitRows("purged", 0);
+        assertThat(relay.log()).doesNotContain("TOPIC_LOST");
+    }
+
     @Test
     void nothingExpiresAndNoLossIsReportedWhileKafkaIsDown() throws Exception {
         RelayProcess relay = relay("outage");
@@ -135,6 +205,13 @@ class RelayDeletedTopicIT extends OnRelayStack {
                 INSERT INTO outbox (aggregate_type, aggregate_id, payload)
                 SELECT '%s', n %% 10, '{}' FROM generate_series(1, %s) AS n""".formatted(type, events));
         await().atMost(SOON).until(() -> stack.number("SELECT count(*) FROM outbox WHERE published_at IS NULL") == 0);
+    }
+
+    /** A new consumer, because an earlier one has the records that Kafka has lost. */
+    private static long eventsInKafka(String type) {
+        try (Topics current = new Topics(stack.parts().bootstrapServers())) {
+            return current.idsOf("outbox.event." + type).stream().distinct().count();
+        }
     }
 
     private static void deleteTopic(String type) throws Exception {

@@ -356,6 +356,7 @@ class RelayIT extends OnRelayStack {
     @Test
     void sqlThatCannotKeepTheRowsOfDeadLettersIsRefusedUntilTheScriptIsApplied() throws Exception {
         outbox.execute("ALTER TABLE outbox_shard DROP letter_batch, DROP kafka_cluster, DROP installation");
+        outbox.execute("DROP TABLE outbox_relay_topic");
         UUID event = outbox.insert(OutboxRow.of("outdated"));
         try {
             RelayProcess relay = stack.relay("outdated", Map.of());

@@ -1,18 +1,20 @@
 package io.outboxcdc.relay.database;
 
 import io.outboxcdc.sql.internal.task.Jdbc;
+import org.apache.kafka.common.TopicPartition;
 
 import java.sql.SQLException;
 import java.util.Collection;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
+import java.util.stream.Collectors;
 
 import static io.outboxcdc.sql.internal.task.store.SupportingTable.RELAY_TOPIC;
 
 /**
  * The topics that each aggregate type was published to, in {@code outbox_relay_topic}. An entry is <em>lost</em> if Kafka no longer has
- * a topic with its id. Any number of instances may use it at once.
+ * a topic with its id, or has truncated it. Any number of instances may use it at once.
  */
 public record TopicRecord(Statements sql) {
 
@@ -26,12 +28,13 @@ public record TopicRecord(Statements sql) {
     static final String OF_EVENT = "entry.aggregate_type = left(coalesce(event.aggregate_type::text, ''), 255)";
 
     private static final String CLUSTER = "(SELECT coalesce(kafka_cluster, '') FROM {outbox_shard} WHERE shard = 0)";
+    private static final String INTACT = "lost_at IS NULL AND kafka_cluster = " + CLUSTER;
     private static final String ROUTES = "unnest(?::text[], ?::text[]) AS event (topic, aggregate_type)";
     private static final String FOUND = "unnest(?::text[], ?::text[]) AS found (topic, id)";
 
     private static final String UNRECORDED = """
             SELECT topic FROM %s WHERE NOT EXISTS (SELECT FROM {outbox_relay_topic} AS entry
-                WHERE entry.topic = event.topic AND %s AND lost_at IS NULL AND kafka_cluster = %s)""".formatted(ROUTES, OF_EVENT, CLUSTER);
+                WHERE entry.topic = event.topic AND %s AND %s)""".formatted(ROUTES, OF_EVENT, INTACT);
 
     private static final String ADD = """
             INSERT INTO {outbox_relay_topic} (topic, aggregate_type, topic_id, kafka_cluster)
@@ -43,6 +46,30 @@ public record TopicRecord(Statements sql) {
             UPDATE {outbox_relay_topic} AS entry SET lost_at = CASE WHEN lost_at IS NULL THEN now() END FROM %s
             WHERE found.topic = entry.topic AND topic_id = ANY (?::text[])
                 AND (lost_at IS NULL) <> (id = topic_id OR id <> '' AND topic_id = repeat('A', 22))""".formatted(FOUND);
+
+    private static final String ENDS = """
+            SELECT concat_ws(' ', topic, key, max(value::bigint)) FROM {outbox_relay_topic}, jsonb_each_text(end_offsets)
+            WHERE topic = ANY (?::text[]) AND %s GROUP BY topic, key""".formatted(INTACT);
+
+    /**
+     * Updates one entry of each topic. Shards lock them in the same order, and do not wait for the WAL: an offset that a crash
+     * undoes is only too low.
+     */
+    private static final String ADVANCE = """
+            WITH acked AS (SELECT * FROM unnest(?::text[], ?::text[], ?::text[]::bigint[]) AS acked (topic, part, next)),
+            locked AS (
+                SELECT topic, aggregate_type, topic_id FROM {outbox_relay_topic} WHERE %1$s AND (topic, aggregate_type) IN (
+                    SELECT topic, min(aggregate_type) FROM {outbox_relay_topic}
+                    WHERE %1$s AND topic IN (SELECT topic FROM acked) GROUP BY topic)
+                ORDER BY 1, 2, 3 FOR UPDATE)
+            UPDATE {outbox_relay_topic} AS entry SET end_offsets = end_offsets || (
+                SELECT jsonb_object_agg(part, greatest(next, (end_offsets ->> part)::bigint)) FROM acked WHERE acked.topic = entry.topic)
+            WHERE (topic, aggregate_type, topic_id) IN (TABLE locked) RETURNING set_config('synchronous_commit', 'off', true)""".formatted(INTACT);
+
+    /** The id is changed, so that {@link #COMPARE} does not revoke the loss, and the topic can get a new entry. */
+    private static final String TRUNCATED = """
+            UPDATE {outbox_relay_topic} SET lost_at = now(), topic_id = topic_id || ' until ' || now()
+            WHERE topic = ANY (?::text[]) AND %s""".formatted(INTACT);
 
     /** A loss ends when no row remains that was published before it. A row may have been sent then, and not be marked yet. */
     private static final String END_LOSSES = """
@@ -74,18 +101,49 @@ public record TopicRecord(Statements sql) {
     }
 
     /**
-     * Updates which entries are lost, and returns the losses that have not ended.
+     * Updates which entries are lost.
      *
      * @param entries those that existed before Kafka was asked; its answer says nothing about newer ones
      * @param found Kafka's topic ids by name; empty text for a missing topic
      */
-    public List<Loss> compare(List<Map.Entry<String, String>> entries, Map<String, String> found) throws SQLException {
+    public void compare(List<Map.Entry<String, String>> entries, Map<String, String> found) throws SQLException {
         List<String> names = entries.stream().map(Map.Entry::getKey).distinct().toList();
         sql.run(
                 COMPARE,
                 array(names),
                 array(names.stream().map(name -> found.getOrDefault(name, "")).toList()),
                 array(entries.stream().map(Map.Entry::getValue).toList()));
+    }
+
+    /** The offset after the last acknowledged record of each partition, in those of these topics that are not lost. */
+    public Map<TopicPartition, Long> ends(Set<String> topics) throws SQLException {
+        return sql.run(ENDS, (Object) array(topics)).stream()
+                .map(row -> row.split(" ", 3))
+                .collect(Collectors.toMap(
+                        end -> new TopicPartition(end[0], Integer.parseInt(end[1])), end -> Long.parseLong(end[2])));
+    }
+
+    /** Raises the offsets that {@link #ends} returns. */
+    public void advance(Map<TopicPartition, Long> ends) throws SQLException {
+        sql.run(
+                ADVANCE,
+                ends.keySet().stream().map(TopicPartition::topic).toArray(String[]::new),
+                ends.keySet().stream()
+                        .map(each -> Integer.toString(each.partition()))
+                        .toArray(String[]::new),
+                ends.values().stream().map(String::valueOf).toArray(String[]::new));
+    }
+
+    /** Records that the topics of these partitions are lost. */
+    public void markTruncated(Set<TopicPartition> partitions) throws SQLException {
+        if (!partitions.isEmpty()) {
+            sql.run(TRUNCATED, (Object)
+                    partitions.stream().map(TopicPartition::topic).toArray(String[]::new));
+        }
+    }
+
+    /** The losses that have not ended. It forgets the others. */
+    public List<Loss> losses() throws SQLException {
         sql.run(END_LOSSES);
         return Jdbc.list(
                 sql.connection(),

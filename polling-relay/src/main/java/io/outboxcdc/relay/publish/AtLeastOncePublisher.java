@@ -27,6 +27,7 @@ public final class AtLeastOncePublisher implements Publisher {
     private final Admin admin;
     private final String id;
     private final Optional<BatchNote> lastNote;
+    private final AckedOffsets acked = new AckedOffsets();
     private StoppingProducer producer;
 
     /** The records of this batch that Kafka accepted beside a rejected one. The search for that one would duplicate them. */
@@ -43,7 +44,7 @@ public final class AtLeastOncePublisher implements Publisher {
         this.admin = admin;
         this.id = id;
         this.lastNote = readNote(admin, id, new TopicPartition(position, 0));
-        this.producer = new StoppingProducer(settings, admin, id);
+        this.producer = new StoppingProducer(settings, admin, id, acked);
     }
 
     /** A consumer would wait for pending transactions, and so forever for one whose marker the brokers have lost. */
@@ -89,9 +90,14 @@ public final class AtLeastOncePublisher implements Publisher {
             outcome.refused().forEach((sent, error) -> refused.put(order.get(sent), error));
             accepted.addAll(outcome.accepted());
             producer.close();
-            producer = new StoppingProducer(settings, admin, id);
+            producer = new StoppingProducer(settings, admin, id, acked);
         }
         return refused;
+    }
+
+    @Override
+    public AckedOffsets acked() {
+        return acked;
     }
 
     @Override

@@ -19,6 +19,9 @@ public sealed interface Publisher extends AutoCloseable permits ShardPublisher, 
     /** The note of the last batch that was published in a transaction before this publisher started. */
     Optional<BatchNote> lastNote();
 
+    /** Where Kafka has stored the records. */
+    AckedOffsets acked();
+
     /** Announces that the records of earlier calls will not be passed again. */
     default void beginBatch() {}
 

@@ -18,8 +18,10 @@ final class RecordSender {
 
     private final KafkaTopicCatalog catalog;
     private final BatchingSender sender;
+    private final AckedOffsets acked;
 
-    RecordSender(Producer<byte[], byte[]> producer, ClientSettings settings, Admin admin) {
+    RecordSender(Producer<byte[], byte[]> producer, ClientSettings settings, Admin admin, AckedOffsets acked) {
+        this.acked = acked;
         catalog = new KafkaTopicCatalog(admin, false);
         boolean chosen = settings.given().containsKey(ProducerConfig.BATCH_SIZE_CONFIG);
         // batch.max.bytes bounds the records.
@@ -35,6 +37,11 @@ final class RecordSender {
     }
 
     Future<RecordMetadata> send(ProducerRecord<byte[], byte[]> record, Callback callback) {
-        return sender.send(record, callback);
+        return sender.send(record, (metadata, error) -> {
+            if (error == null) {
+                acked.add(metadata);
+            }
+            callback.onCompletion(metadata, error);
+        });
     }
 }

@@ -46,11 +46,11 @@ final class ShardProducer implements AutoCloseable {
      * @param id the transactional id
      * @throws KafkaException if Kafka is unavailable or denies access
      */
-    ShardProducer(ClientSettings settings, Admin admin, String id) {
+    ShardProducer(ClientSettings settings, Admin admin, String id, AckedOffsets acked) {
         this.sendTimeout = settings.sendTimeout();
         this.producer = new KafkaProducer<>(
                 settings.transactionalProducer(id), new ByteArraySerializer(), new ByteArraySerializer());
-        this.sender = new RecordSender(producer, settings, admin);
+        this.sender = new RecordSender(producer, settings, admin, acked);
         try {
             producer.initTransactions();
         } catch (RuntimeException e) {

@@ -26,6 +26,7 @@ public final class ShardPublisher implements Publisher {
     private final TopicPartition position;
     private final ConsumerGroupMetadata group;
     private final Optional<BatchNote> lastNote;
+    private final AckedOffsets acked = new AckedOffsets();
 
     /**
      * Fences the previous owner, and reads the note of its last batch.
@@ -36,7 +37,7 @@ public final class ShardPublisher implements Publisher {
      */
     public ShardPublisher(ClientSettings settings, Admin admin, String id, String position) {
         this.position = new TopicPartition(position, 0);
-        this.producer = new ShardProducer(settings, admin, id);
+        this.producer = new ShardProducer(settings, admin, id, acked);
         // The note is read after fencing, because the previous owner could commit until then.
         try (KafkaConsumer<byte[], byte[]> consumer =
                 new KafkaConsumer<>(settings.consumer(id), new ByteArrayDeserializer(), new ByteArrayDeserializer())) {
@@ -71,6 +72,11 @@ public final class ShardPublisher implements Publisher {
                         group)
                 .forEach((sent, error) -> refused.put(order.get(sent), error));
         return refused;
+    }
+
+    @Override
+    public AckedOffsets acked() {
+        return acked;
     }
 
     @Override

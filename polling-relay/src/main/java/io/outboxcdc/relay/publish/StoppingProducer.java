@@ -33,11 +33,11 @@ final class StoppingProducer implements AutoCloseable {
     private final AtomicReference<@Nullable Exception> failure = new AtomicReference<>();
     private final AtomicBoolean closed = new AtomicBoolean();
 
-    StoppingProducer(ClientSettings settings, Admin admin, String clientId) {
+    StoppingProducer(ClientSettings settings, Admin admin, String clientId, AckedOffsets acked) {
         this.sendTimeout = settings.sendTimeout();
         this.producer =
                 new KafkaProducer<>(settings.producer(clientId), new ByteArraySerializer(), new ByteArraySerializer());
-        this.sender = new RecordSender(producer, settings, admin);
+        this.sender = new RecordSender(producer, settings, admin, acked);
     }
 
     /**

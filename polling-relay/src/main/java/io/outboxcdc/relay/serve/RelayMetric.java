@@ -13,7 +13,7 @@ public enum RelayMetric {
     REMOVED(Kind.COUNTER, "Published events deleted by retention"),
     SHARDS(Kind.GAUGE, "Shards owned by this instance"),
     BLOCKED_AGGREGATES(Kind.GAUGE, "Aggregates in this instance's shards that are blocked by a failed event"),
-    LOST_TOPICS(Kind.GAUGE, "Deleted topics whose events have been neither replayed nor given up"),
+    LOST_TOPICS(Kind.GAUGE, "Lost topics whose events have been neither replayed nor given up"),
     LAG_SECONDS(Kind.GAUGE, "Age of the oldest unpublished event in this instance's shards; 0 if none");
 
     /** The Prometheus metric type. */

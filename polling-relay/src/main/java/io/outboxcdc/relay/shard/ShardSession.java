@@ -18,6 +18,7 @@ import io.outboxcdc.relay.publish.KnownRefusals;
 import io.outboxcdc.relay.publish.Publisher;
 import io.outboxcdc.relay.serve.RelayMetric;
 import org.apache.kafka.common.KafkaException;
+import org.apache.kafka.common.TopicPartition;
 
 import java.sql.Connection;
 import java.sql.SQLException;
@@ -190,10 +191,15 @@ final class ShardSession implements AutoCloseable {
         idleLock.end();
         boolean byType = mayBlockType && records.routesByType();
         Batch batch = Batch.of(events, records, context.topics()::problem, Instant.now(), holding, byType);
-        context.topicWatch().record(sql, batch.routes());
+        Map<TopicPartition, Long> earlierEnds = context.topicWatch().record(sql, batch.routes());
         kafka.beginBatch();
-        // The sender calls commitAndMark: once, or for several parts of the batch if Kafka refuses a record.
-        sender.send(batch);
+        try {
+            // The sender calls commitAndMark: once, or for several parts of the batch if Kafka refuses a record.
+            sender.send(batch);
+        } finally {
+            // Even a failed batch can fill a truncated partition, which would hide the loss from the next one.
+            context.topicWatch().sent(sql, earlierEnds, kafka.acked());
+        }
         if (holding) {
             progress.holdUnpublished(batch.unpublishedLetters());
         }

@@ -58,7 +58,7 @@ class UpgradeCheckIT extends EachPostgresVersion {
     void theSchemaOfThePreviousReleaseIsAcceptedByAllButTheRelay() throws Exception {
         database.install(SchemaUpgradeIT.released("0.11.0").with("outbox.polling", "on"));
 
-        assertThat(relayProblems()).singleElement().asString().contains(CODE, "0.12.0");
+        assertThat(relayProblems()).singleElement().asString().contains(CODE, "0.13.0");
         assertThat(problems("postgres")).hasSize(1);
         assertThat(auditObstacle()).doesNotContain(CODE);
         run("slot recreate outbox --without-connector --replay-since 1h").expect(0);

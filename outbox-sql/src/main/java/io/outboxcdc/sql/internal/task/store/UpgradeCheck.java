@@ -8,6 +8,7 @@ import java.util.stream.Stream;
 
 import static io.outboxcdc.sql.internal.task.store.SupportingTable.AUDIT_EVENT;
 import static io.outboxcdc.sql.internal.task.store.SupportingTable.HELD;
+import static io.outboxcdc.sql.internal.task.store.SupportingTable.RELAY_TOPIC;
 import static io.outboxcdc.sql.internal.task.store.SupportingTable.SCHEMA_VERSION;
 import static io.outboxcdc.sql.internal.task.store.SupportingTable.SHARD;
 import static io.outboxcdc.sql.internal.task.store.SupportingTable.SLOT;
@@ -19,26 +20,28 @@ import static io.outboxcdc.sql.internal.task.store.SupportingTable.SLOT;
 public final class UpgradeCheck {
 
     /**
-     * What a program uses, by a table and its newest column. A part that is not installed
+     * What a program uses, by a table that shows it to be installed, and its newest column. A part that is not installed
      * passes. The parts are checked apart, because an upgrade stops at a lost slot, before the scripts of the audit and the relay.
      */
     public enum Part {
-        REGISTRY(SLOT, "first_registered_at", OLDEST),
-        AUDIT(AUDIT_EVENT, "reason", OLDEST),
-        RELAY(SHARD, "installation", "0.12.0");
+        REGISTRY(SLOT, SLOT, "first_registered_at", OLDEST),
+        AUDIT(AUDIT_EVENT, AUDIT_EVENT, "reason", OLDEST),
+        RELAY(SHARD, RELAY_TOPIC, "end_offsets", "0.13.0");
 
         private final SupportingTable table;
+        private final SupportingTable tableOfNewest;
         private final String newest;
         private final String since;
 
-        Part(SupportingTable table, String newest, String since) {
+        Part(SupportingTable table, SupportingTable tableOfNewest, String newest, String since) {
             this.table = table;
+            this.tableOfNewest = tableOfNewest;
             this.newest = newest;
             this.since = since;
         }
 
         private boolean isOutdated(OutboxStore store) {
-            return store.table(table).exists() && !store.table(table).has(newest);
+            return store.table(table).exists() && !store.table(tableOfNewest).has(newest);
         }
     }
 
