@@ -136,11 +136,10 @@ final class ConnectorChecks {
     private static void topics(Pipeline pipeline, Facts facts, ConnectorFacts other, Findings out) {
         String route = "route.topic.replacement";
         List<String> shared = sharedTopics(pipeline, other.pipeline());
-        // A config provider may supply the same address.
-        boolean literal = !(pipeline.database() + other.pipeline().database()).contains("${");
-        if (!shared.isEmpty()
-                && literal
-                && !pipeline.database().equals(other.pipeline().database())) {
+        // A config provider may supply the same address, but one server cannot have two slots of one name.
+        boolean distinct = !(pipeline.database() + other.pipeline().database()).contains("${")
+                || !pipeline.differsFrom(other.pipeline(), "slot.name");
+        if (!shared.isEmpty() && distinct && !pipeline.database().equals(other.pipeline().database())) {
             boolean known = facts.isDeployedWith(
                     deployed -> sharedTopics(deployed, other.pipeline()).containsAll(shared));
             out.add(

@@ -52,6 +52,7 @@ class ConnectorChecksTest {
         "database.hostname=other, .route.topic.replacement=${routedByValue}, false",
         "database.hostname=other, producer.override.bootstrap.servers=far:9092, false",
         "database.hostname=${env:HOST}, .route.topic.allow.list=order, false",
+        "database.hostname=${env:HOST}, slot.name=outbox, true",
         "publication.name=shard, .route.topic.regex=(?<routedByValue>.*), false"
     })
     void anotherDatabasesTopicsAreRefusedUnlessTheyAreAlreadyShared(String source, String route, boolean refused) {
