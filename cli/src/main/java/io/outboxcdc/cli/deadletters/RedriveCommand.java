@@ -10,6 +10,7 @@ import io.outboxcdc.operations.redrive.Redrive;
 import io.outboxcdc.operations.redrive.RedriveOptions;
 import io.outboxcdc.operations.redrive.RedriveOutcome;
 import io.outboxcdc.operations.redrive.RedrivePlan;
+import io.outboxcdc.operations.redrive.StagedLetters;
 import io.outboxcdc.operations.replay.Arrivals;
 import io.outboxcdc.operations.replay.OtherSlots;
 import io.outboxcdc.pipeline.binding.Access;
@@ -26,6 +27,7 @@ import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.Set;
 import java.util.TreeMap;
 
 /** Sends dead-lettered events through the pipeline again. */
@@ -90,6 +92,9 @@ final class RedriveCommand extends LetterCommand {
             description = "How long to wait for delivery (default: ${DEFAULT-VALUE}).")
     private Duration wait = Duration.ZERO;
 
+    /** The reasons for which a held event gets the same correction when it is rejected in its turn. */
+    private Set<String> retypedReasons = Set.of();
+
     RedriveCommand() {
         super(Access.CHANGE);
     }
@@ -101,11 +106,15 @@ final class RedriveCommand extends LetterCommand {
 
     @Override
     int run(LetterSource source) throws SQLException, InterruptedException {
-        Redrive redrive = new Redrive(source, new RedriveOptions(new Corrections(values, nulls), rebuild, outOfOrder));
+        Redrive redrive = new Redrive(source, options());
         List.of("planned", "redriven", "already_delivered").forEach(count -> output.put(count, 0));
         output.put("blocked", Map.of());
-        if (report(source, redrive.select(selection::matches)) == 0) {
+        StagedLetters.Selected selected = redrive.select(selection::matches);
+        if (report(source, selected) == 0) {
             return output.finish("nothing-to-do", 0);
+        }
+        if (selection.isOpenEnded() && options().corrections().changeOnlyType(source)) {
+            retypedReasons = selected.reasons().keySet();
         }
         try (Arrivals arrivals = arrivals(source)) {
             return redrive(source, redrive, arrivals);
@@ -134,6 +143,11 @@ final class RedriveCommand extends LetterCommand {
             }
             report.otherSlots(OtherSlots.read(source.connection(), source.tables(), slots), false);
         }
+        Followers followers = Followers.of(source);
+        if (!retypedReasons.isEmpty() && followers.count() > 0) {
+            output.say("Held after them: " + followers.count()
+                    + ". Those that are rejected for the same reason get the same type.");
+        }
         if (confirmation.isDryRun()) {
             return output.finishDryRun(blocked ? 3 : 0);
         }
@@ -141,7 +155,6 @@ final class RedriveCommand extends LetterCommand {
         if (planned + delivered > 0) {
             confirmation.require();
             arrivals.start();
-            Followers followers = Followers.of(source);
             long redriven = redrive.apply(plan, output::say);
             output.put("redriven", redriven);
             if (redriven > 0) {
@@ -151,12 +164,47 @@ final class RedriveCommand extends LetterCommand {
                 blocked = reportBlocked(redrive.outcomes());
             }
             if (selection.isOpenEnded() && !blocked && !rejected) {
-                Followers.Remaining remaining = followers.await(wait);
-                new StillHeld(remaining).print(output);
-                rejected = remaining.letters() > 0;
+                rejected = !releaseFollowers(source, followers, slots, redriven);
             }
         }
         return blocked || rejected ? output.finish("incomplete", 3) : output.finish("redriven", 0);
+    }
+
+    /** Waits for the held events, and corrects their types in turn. Returns whether none of them remains a dead letter. */
+    private boolean releaseFollowers(LetterSource source, Followers followers, List<String> slots, long before)
+            throws SQLException, InterruptedException {
+        long redriven = before;
+        Followers.Remaining remaining = followers.await(wait);
+        while (remaining.letters() > 0 && !retypedReasons.isEmpty()) {
+            Redrive next = new Redrive(source, options());
+            long selected = followers.selectRejected(
+                    () -> next.select(letter -> retypedReasons.contains(letter.reason())), wait);
+            if (selected == 0) {
+                break;
+            }
+            RedrivePlan plan = next.plan(slots, full.isSet(), _ -> {});
+            try (Arrivals arrivals = arrivals(source)) {
+                arrivals.watch(Redrive.TYPES);
+                arrivals.start();
+                long applied = next.apply(plan, _ -> {});
+                redriven += applied;
+                output.put("redriven", redriven);
+                output.say("Redriven with held events: " + redriven);
+                Optional<Arrivals.Counts> counts = arrivals.awaitAll(Redrive.IDS, _ -> true, slots, wait);
+                if (reportBlocked(next.outcomes())
+                        || counts.filter(seen -> seen.delivered() == applied).isEmpty()) {
+                    new DeliveryReport(output).arrived(applied, counts);
+                    return false;
+                }
+            }
+            remaining = followers.await(wait);
+        }
+        new StillHeld(remaining).print(output);
+        return remaining.letters() == 0;
+    }
+
+    private RedriveOptions options() {
+        return new RedriveOptions(new Corrections(values, nulls), rebuild, outOfOrder);
     }
 
     private boolean reportBlocked(RedrivePlan plan) {

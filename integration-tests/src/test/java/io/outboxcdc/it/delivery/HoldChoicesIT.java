@@ -17,6 +17,7 @@ import org.junit.jupiter.params.provider.CsvSource;
 
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.UUID;
@@ -251,6 +252,26 @@ class HoldChoicesIT extends OperatedPipeline {
         assertThat(topics.idsOf(own.events())).hasSize(2);
         run(0, "deadletters list --connector=queue");
         kafka().configure(own.events(), "max.message.bytes", "1048588"); // or deploy would refuse other connectors
+    }
+
+    @Test
+    void oneRedriveCorrectsTheTypeOfAWholeQueue() throws Exception {
+        ConvertedOutbox own = new ConvertedOutbox(pipeline.stack(), topics, "mistyped");
+        ConnectorVariant connector = withOwnRoles(own).with(ROUTER + "route.topic.allow.list", "retyped");
+        run(0, "holds install --connector-config " + file(connector));
+        List<UUID> events = new ArrayList<>();
+        for (int i = 0; i < 8; i++) {
+            events.add(own.insert("a", String.valueOf(i)));
+        }
+        connector.deploy(connect());
+        own.await(own.letters(), events.getFirst());
+        await().atMost(SOON).until(() -> outbox.number("SELECT count(*) FROM mistyped_waiting") == 8);
+
+        JsonNode redrive = json(0, "deadletters redrive --all --yes --connector=mistyped --set aggregate_type=retyped");
+
+        assertThat(redrive.path("redriven").asInt()).isEqualTo(8);
+        assertThat(topics.idsOf("outbox.event.retyped")).isEqualTo(events);
+        run(0, "deadletters list --connector=mistyped");
     }
 
     @Test

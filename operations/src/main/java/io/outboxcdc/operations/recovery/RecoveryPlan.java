@@ -136,8 +136,8 @@ public record RecoveryPlan(
         List<String> refusals = new ArrayList<>(blockers);
         rehearsal.flatMap(Rehearsal::walRefusal).ifPresent(refusals::add);
         if (!losses.isEmpty() && (options.unattended() || !options.acceptLoss())) {
-            refusals.add(String.join("; ", losses) + ". To proceed, pass --accept-loss"
-                    + (options.unattended() ? " instead of --watch." : "."));
+            refusals.add(String.join("; ", losses) + ". To proceed, "
+                    + (options.unattended() ? "run outboxctl slot recover --accept-loss." : "pass --accept-loss."));
         }
         if (afterDrop || options.removed().isPresent()) {
             return refusals;

@@ -31,6 +31,13 @@ public record Corrections(Map<String, String> values, List<String> nulls) {
         return Stream.concat(values.keySet().stream(), nulls.stream()).collect(Collectors.toSet());
     }
 
+    /** Such a correction also fits the events that are held after a letter, since they have its type. */
+    public boolean changeOnlyType(LetterSource source) {
+        return source.tables().stream()
+                .allMatch(table -> columns()
+                        .equals(Set.of(table.column(ColumnRole.AGGREGATE_TYPE).name())));
+    }
+
     /** The new value; blank for NULL. */
     Optional<String> of(MappedTable table, ColumnRole role) {
         String column = table.column(role).name();

@@ -38,7 +38,15 @@ public record Followers(LetterSource source, String entries, long count) {
 
     private static final String IS_FOLLOWER =
             "EXISTS (SELECT FROM follower WHERE (event_id, source_lsn) = (letter.event_id, letter.source_lsn))";
-    private static final Duration PAUSE = Duration.ofMillis(200);
+    private static final String DROP_OTHER_TABLES = """
+            SELECT 'DROP TABLE ' || string_agg(oid::regclass::text, ', ') || ' CASCADE' FROM pg_class
+            WHERE relnamespace = pg_my_temp_schema() AND relkind = 'r' AND relname <> 'follower'""";
+    private static final Duration PAUSE = Duration.ofMillis(50);
+
+    /** Fills the table {@code letter}. */
+    public interface Staging {
+        void run() throws SQLException, InterruptedException;
+    }
 
     /** How many of the events are undelivered, how many of those are new dead letters, and how many are being released. */
     public record Remaining(long events, long letters, long moving) {}
@@ -75,17 +83,22 @@ public record Followers(LetterSource source, String entries, long count) {
     public long discardRejected(Predicate<DeadLetter> selection, Duration atMost)
             throws SQLException, InterruptedException {
         StagedLetters letters = new StagedLetters(source);
+        long selected = selectRejected(() -> letters.planDiscard(selection), atMost);
+        letters.applyDiscard();
+        return selected;
+    }
+
+    /** Stages the letters again, narrows the selection to those of these events, and returns its size. */
+    public long selectRejected(Staging staging, Duration atMost) throws SQLException, InterruptedException {
         // A hold is stored before its dead letter reaches Kafka.
         long deadline = System.nanoTime() + atMost.toNanos();
         do {
             Thread.sleep(PAUSE);
-            source.execute("DROP TABLE pg_temp.letter");
-            letters.planDiscard(selection);
+            source.execute(Sql.text(source.connection(), DROP_OTHER_TABLES));
+            staging.run();
         } while (!Sql.hasRows(source.connection(), "SELECT FROM letter WHERE " + IS_FOLLOWER)
                 && System.nanoTime() - deadline < 0);
         source.execute("UPDATE letter SET selected = false WHERE NOT " + IS_FOLLOWER);
-        long selected = Sql.number(source.connection(), "SELECT count(*) FROM letter WHERE selected");
-        letters.applyDiscard();
-        return selected;
+        return Sql.number(source.connection(), "SELECT count(*) FROM letter WHERE selected");
     }
 }

@@ -139,7 +139,9 @@ final class ConnectorChecks {
         // A config provider may supply the same address, but one server cannot have two slots of one name.
         boolean distinct = !(pipeline.database() + other.pipeline().database()).contains("${")
                 || !pipeline.differsFrom(other.pipeline(), "slot.name");
-        if (!shared.isEmpty() && distinct && !pipeline.database().equals(other.pipeline().database())) {
+        if (!shared.isEmpty()
+                && distinct
+                && !pipeline.database().equals(other.pipeline().database())) {
             boolean known = facts.isDeployedWith(
                     deployed -> sharedTopics(deployed, other.pipeline()).containsAll(shared));
             out.add(

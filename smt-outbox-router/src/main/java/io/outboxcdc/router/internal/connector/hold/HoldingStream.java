@@ -46,6 +46,10 @@ import java.util.function.Predicate;
 final class HoldingStream {
 
     private static final long CHECK_NANOS = Duration.ofSeconds(1).toNanos();
+
+    /** A command that discards a queue of invalid events makes each decision only once the previous one has been applied. */
+    private static final long CHECK_AFTER_DECISION_NANOS = Duration.ofMillis(50).toNanos();
+
     private static final int KEYS_PER_PAGE = 200;
 
     private final ChangeReader reader;
@@ -63,6 +67,7 @@ final class HoldingStream {
     private @Nullable SourceRecord lastRead; // released events borrow its offset, so none is released before a read
     private @Nullable SQLException failureForNextPoll;
     private long checkedNanos = System.nanoTime();
+    private long decidedNanos = checkedNanos - CHECK_NANOS;
 
     HoldingStream(
             Settings router,
@@ -101,7 +106,8 @@ final class HoldingStream {
      * {@link HoldSteps#markWritten} has noted a step that changed the ledger since the last purge.
      */
     private void checkLedgerPeriodically() throws SQLException {
-        if (System.nanoTime() - checkedNanos < CHECK_NANOS) {
+        long now = System.nanoTime();
+        if (now - checkedNanos < (now - decidedNanos < CHECK_NANOS ? CHECK_AFTER_DECISION_NANOS : CHECK_NANOS)) {
             return;
         }
         OptionalLong committed = steps.purgeable();
@@ -112,6 +118,9 @@ final class HoldingStream {
         if (held.size() > 0) {
             List<UUID> decidedKeys = new HoldDecisions(session).applyAndCommit();
             decidedKeys.forEach(held::markDue);
+            if (!decidedKeys.isEmpty()) {
+                decidedNanos = now;
+            }
         } else {
             session.close(); // it reconnects on demand
         }
