@@ -31,7 +31,7 @@ BEGIN
     IF EXISTS (SELECT FROM pg_proc JOIN pg_roles r ON r.oid = proowner WHERE pg_proc.oid = to_regproc('public.outbox_event_is_legal')
             AND rolname ~ 'outbox[_]owner$' AND rolname <> 'outbox_owner') THEN
         RAISE EXCEPTION 'table public.outbox belongs to a pipeline with another name'
-            USING ERRCODE = 'wrong_object_type', HINT = 'Use the copy of this script that outboxctl init writes for that --name.';
+            USING ERRCODE = 'wrong_object_type', HINT = 'Print this script for that --name with outboxctl schema sql --only migrations/replay.sql.';
     ELSIF since IS NULL THEN
         RAISE EXCEPTION 'setting outbox.replay_since is missing'
             USING ERRCODE = 'invalid_parameter_value',

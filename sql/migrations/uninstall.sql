@@ -1,5 +1,7 @@
 -- Removes the pipeline from the database, and keeps the outbox's rows. PostgreSQL 14 to 18. Safe to reapply.
 --
+-- outboxctl schema remove runs this script, and then drop_unused_inbox.sql and drop_roles.sql.
+--
 -- Stop the writers, wait for delivery, then stop the connector or relay and the monitor. While any event is undelivered,
 -- the script fails and changes nothing. It revokes INSERT from outbox_writer, because later events would not be published.
 --
@@ -57,7 +59,7 @@ BEGIN
     IF EXISTS (SELECT FROM pg_proc JOIN pg_roles r ON r.oid = proowner WHERE pg_proc.oid = to_regproc('public.outbox_event_is_legal')
             AND rolname ~ 'outbox[_]owner$' AND rolname <> 'outbox_owner') THEN
         RAISE EXCEPTION 'table public.outbox belongs to a pipeline with another name'
-            USING ERRCODE = 'wrong_object_type', HINT = 'Use the copy of this script that outboxctl init writes for that --name.';
+            USING ERRCODE = 'wrong_object_type', HINT = 'Run outboxctl schema remove, which finds its name.';
     END IF;
     IF accept_loss NOT IN ('on', 'off') THEN
         RAISE EXCEPTION 'setting outbox.accept_loss is "%"', accept_loss
@@ -182,7 +184,7 @@ BEGIN
     -- Drop the slots last, because a rollback cannot restore them.
     PERFORM pg_drop_replication_slot(slot_name) FROM pg_replication_slots
     WHERE slot_name = ANY (slots) AND database = current_database();
-    RAISE NOTICE 'removed the pipeline. Table public.outbox, the inbox and the roles remain';
+    RAISE NOTICE 'removed the pipeline. Table public.outbox remains';
     FOR statement IN SELECT slot_name FROM pg_replication_slots WHERE database = current_database() LOOP
         RAISE NOTICE 'slot % was not registered for this outbox, and still retains WAL', statement;
     END LOOP;

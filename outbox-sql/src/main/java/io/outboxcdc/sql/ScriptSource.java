@@ -34,6 +34,8 @@ final class ScriptSource {
             "70_inbox.sql");
 
     static final List<String> MIGRATIONS = List.of(
+            "migrations/drop_roles.sql",
+            "migrations/drop_unused_inbox.sql",
             "migrations/inbox_keyed_by_message_id.sql",
             "migrations/outbox_to_partitions_1_prepare.sql",
             "migrations/outbox_to_partitions_2_swap.sql",

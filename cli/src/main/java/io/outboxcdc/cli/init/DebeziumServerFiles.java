@@ -84,7 +84,7 @@ record DebeziumServerFiles(PipelineNames names, Broker broker) {
 
     String nextSteps(Path folder) {
         return """
-                Wrote sql/, schema.properties, application.properties, %1$s-* and slot-monitor.properties to %2$s.
+                Wrote schema.properties, application.properties, %1$s-* and slot-monitor.properties to %2$s.
                 Rows inserted into %3$s will be published to %4$s<aggregate_type>.
 
                 Next steps, in that folder:

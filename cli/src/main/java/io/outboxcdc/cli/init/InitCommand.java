@@ -31,8 +31,8 @@ import java.util.concurrent.Callable;
 @Command(
         name = "init",
         description = {
-            "Generates one service's SQL scripts, and its connector and monitor settings, for the database of JDBC_URL.",
-            "Use it for Kafka logins, shards, Kubernetes, other brokers, a DBA or a migration tool. It only writes files."
+            "Generates one service's connector and monitor settings, for the database of JDBC_URL.",
+            "Use it for Kafka logins, shards, Kubernetes, other brokers or a DBA. It only writes files."
         },
         footer = {"", "Example:", "  outboxctl init deploy/outbox --name billing --schema billing"})
 public final class InitCommand implements Callable<Integer> {

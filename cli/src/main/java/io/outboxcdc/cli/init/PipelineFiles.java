@@ -9,7 +9,6 @@ import io.outboxcdc.pipeline.connect.file.ShippedConnector;
 import io.outboxcdc.pipeline.model.Pipeline;
 import io.outboxcdc.pipeline.model.Shard;
 import io.outboxcdc.sql.PipelineNames;
-import io.outboxcdc.sql.SqlScripts;
 import io.outboxcdc.sql.internal.task.OutboxName;
 
 import java.io.IOException;
@@ -21,7 +20,7 @@ import java.util.Optional;
 import java.util.TreeMap;
 import java.util.stream.Collectors;
 
-/** The files of one pipeline, derived from the shipped scripts and connector file. They contain no secrets. */
+/** The files of one pipeline, derived from the shipped connector file. They contain no secrets. */
 record PipelineFiles(
         PipelineNames names,
         DatabaseSettings database,
@@ -39,13 +38,7 @@ record PipelineFiles(
 
     /** The content of each file by relative path; {@code home} is the installation folder. */
     Map<String, String> render(Path home) throws IOException {
-        SqlScripts scripts = SqlScripts.bundled().named(names);
-        for (Map.Entry<String, String> setting : sqlSettings().entrySet()) {
-            scripts = scripts.with(setting.getKey(), setting.getValue());
-        }
         Map<String, String> files = new LinkedHashMap<>();
-        scripts.texts().forEach((name, text) -> files.put("sql/" + name, text));
-        SqlScripts.migrations().named(names).texts().forEach((name, text) -> files.put("sql/" + name, text));
         if (broker == Broker.KAFKA) {
             for (Shard shard : shards()) {
                 files.put(

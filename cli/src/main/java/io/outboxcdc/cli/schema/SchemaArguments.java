@@ -44,30 +44,44 @@ final class SchemaArguments {
     @Option(names = "--inbox-table", paramLabel = "TABLE", description = "The inbox, likewise.")
     private @Nullable String inboxTable;
 
-    SchemaPlan plan(
-            Connection connection, Map<String, String> settings, Optional<SchemaPlan.Part> only, boolean hasWriters)
-            throws SQLException {
+    /** Without a database, an omitted name has its default. */
+    SchemaFile given(Map<String, String> settings) {
         if (folder != null && (name != null || table != null || inboxTable != null)) {
             throw new UsageError("DIR already names the pipeline. Omit --name, --table and --inbox-table.");
         }
-        Optional<SchemaFile> file =
-                Optional.ofNullable(folder).map(path -> SchemaFile.read(path, Invocation.environment(command)));
-        Optional<PipelineNames> generated = file.map(SchemaFile::names);
-        Map<String, String> given = new TreeMap<>(file.map(SchemaFile::settings).orElse(Map.of()));
+        if (folder != null) {
+            SchemaFile file = SchemaFile.read(folder, Invocation.environment(command));
+            Map<String, String> all = new TreeMap<>(file.settings());
+            all.putAll(SchemaFile.checked(settings));
+            return new SchemaFile(file.names(), all);
+        }
+        TableName outbox = table == null ? TableName.OUTBOX : TableName.parse(table);
+        TableName inbox = inboxTable == null
+                ? new TableName(outbox.schema(), TableName.INBOX.table())
+                : TableName.parse(inboxTable);
+        return new SchemaFile(
+                new PipelineNames(name == null ? PipelineNames.STANDARD.name() : name, outbox, inbox),
+                SchemaFile.checked(settings));
+    }
+
+    SchemaPlan plan(
+            Connection connection, Map<String, String> settings, Optional<SchemaPlan.Part> only, boolean hasWriters)
+            throws SQLException {
         try {
-            given.putAll(SchemaFile.checked(settings));
-            PipelineNames names = InstalledNames.resolve(
+            SchemaFile given = given(settings);
+            PipelineNames names = given.names();
+            PipelineNames installed = InstalledNames.resolve(
                     connection,
-                    generated.map(PipelineNames::name).or(() -> Optional.ofNullable(name)),
-                    generated
-                            .map(PipelineNames::outbox)
-                            .or(() -> Optional.ofNullable(table).map(TableName::parse)),
-                    generated
-                            .map(PipelineNames::inbox)
-                            .or(() -> Optional.ofNullable(inboxTable).map(TableName::parse)));
-            return SchemaPlan.read(connection, names, given, only, hasWriters);
+                    ifGiven(name, names.name()),
+                    ifGiven(table, names.outbox()),
+                    ifGiven(inboxTable, names.inbox()));
+            return SchemaPlan.read(connection, installed, given.settings(), only, hasWriters);
         } catch (IllegalArgumentException e) {
             throw new UsageError(String.valueOf(e.getMessage()));
         }
+    }
+
+    private <T> Optional<T> ifGiven(@Nullable String option, T value) {
+        return option == null && folder == null ? Optional.empty() : Optional.of(value);
     }
 }

@@ -5,6 +5,6 @@ import picocli.CommandLine.Command;
 /** Groups the commands for the SQL objects. */
 @Command(
         name = "schema",
-        description = "Installs, upgrades and inspects the outbox and inbox in a database.",
-        subcommands = {SchemaStatusCommand.class, SchemaApplyCommand.class})
+        description = "Installs, upgrades, inspects and removes the outbox and inbox in a database.",
+        subcommands = {SchemaStatusCommand.class, SchemaApplyCommand.class, SchemaSqlCommand.class, SchemaRemoveCommand.class})
 public final class SchemaCommand {}

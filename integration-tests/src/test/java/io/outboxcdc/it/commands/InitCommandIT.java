@@ -1,6 +1,7 @@
 package io.outboxcdc.it.commands;
 
 import com.fasterxml.jackson.databind.node.ObjectNode;
+import io.outboxcdc.it.fixture.GeneratedSql;
 import io.outboxcdc.it.fixture.OperatedPipeline;
 import io.outboxcdc.it.fixture.Outboxctl;
 import io.outboxcdc.it.fixture.TestHome;
@@ -36,7 +37,8 @@ public class InitCommandIT {
     void theNameOutboxGivesTheShippedScripts(@TempDir Path folder) throws Exception {
         assertThat(init(folder, "--name=outbox")).isZero();
 
-        assertThat(SqlScripts.inFolder(folder.resolve("sql")).texts())
+        assertThat(folder.resolve("sql")).doesNotExist();
+        assertThat(GeneratedSql.scripts(folder).texts())
                 .isEqualTo(SqlScripts.inFolder(TestHome.path().resolve("sql")).texts());
     }
 

@@ -1,6 +1,7 @@
 package io.outboxcdc.it.commands;
 
 import com.fasterxml.jackson.databind.node.ObjectNode;
+import io.outboxcdc.it.fixture.GeneratedSql;
 import io.outboxcdc.it.fixture.CommandResult;
 import io.outboxcdc.it.fixture.ConnectorVariant;
 import io.outboxcdc.it.fixture.OperatedPipeline;
@@ -36,7 +37,7 @@ record InstalledCase(PipelineCase spec, LocalStack stack, Path folder) {
         run(spec.list("init"), "init", folder.toString(), "--name", spec.name(), delivery)
                 .expect(0);
         new OutboxTable(stack.postgres()).execute("CREATE DATABASE " + spec.name());
-        SqlScripts scripts = SqlScripts.inFolder(folder.resolve("sql"));
+        SqlScripts scripts = GeneratedSql.scripts(folder);
         for (Map.Entry<String, String> setting : spec.map("scripts").entrySet()) {
             scripts = scripts.with(setting.getKey(), setting.getValue());
         }

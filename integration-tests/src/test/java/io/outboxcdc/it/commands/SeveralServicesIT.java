@@ -1,6 +1,7 @@
 package io.outboxcdc.it.commands;
 
 import com.fasterxml.jackson.databind.ObjectMapper;
+import io.outboxcdc.it.fixture.GeneratedSql;
 import io.outboxcdc.client.inbox.InboxConsumer;
 import io.outboxcdc.it.fixture.OutboxTable;
 import io.outboxcdc.it.fixture.Outboxctl;
@@ -179,7 +180,7 @@ class SeveralServicesIT {
             database.execute("DROP SCHEMA public");
         }
         try (Connection connection = admin(service).connect()) {
-            SqlScripts.inFolder(files.resolve("sql")).applyTo(connection);
+            GeneratedSql.scripts(files).applyTo(connection);
         }
         database.execute("""
                 ALTER ROLE %1$scdc PASSWORD '%2$s'; ALTER ROLE %1$smonitor PASSWORD '%2$s';

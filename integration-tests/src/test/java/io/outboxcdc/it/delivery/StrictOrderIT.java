@@ -2,6 +2,7 @@ package io.outboxcdc.it.delivery;
 
 import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.node.ObjectNode;
+import io.outboxcdc.it.fixture.GeneratedSql;
 import io.outboxcdc.it.commands.InitCommandIT;
 import io.outboxcdc.it.fixture.OperatedPipeline;
 import io.outboxcdc.it.fixture.TestMonitors;
@@ -188,7 +189,7 @@ class StrictOrderIT extends OperatedPipeline {
         outbox.execute(
                 "CREATE TABLE \"Events\" (id uuid, aggregate_type text, aggregate_id bigint, event_type text, payload bytea, headers json, amount numeric DEFAULT 1.5, tags text[] DEFAULT '{a}')");
         try (Connection connection = pipeline.stack().postgres().connect()) {
-            SqlScripts.inFolder(folder.resolve("own/sql"))
+            GeneratedSql.scripts(folder.resolve("own"))
                     .only("10_roles.sql", "15_event_rules.sql", "55_holds.sql")
                     .applyTo(connection);
         }
@@ -234,7 +235,7 @@ class StrictOrderIT extends OperatedPipeline {
         }
         awaitWaiting(12);
         install(2);
-        outbox.execute(Files.readString(folder.resolve("sql/migrations/reshard_1_switch.sql")));
+        outbox.execute(GeneratedSql.migration(folder, "reshard_1_switch"));
         for (String key : events.keySet()) {
             events.get(key).add(write(key, key));
         }
@@ -256,7 +257,7 @@ class StrictOrderIT extends OperatedPipeline {
         run(0, "init " + folder + " --name=strict --schema=strict --strict-order --force --shards=" + shards);
         InitCommandIT.fitToLocalStack(folder);
         try (Connection connection = pipeline.stack().postgres().connect()) {
-            SqlScripts.inFolder(folder.resolve("sql"))
+            GeneratedSql.scripts(folder)
                     .with("outbox.reshard", "on")
                     .applyTo(connection);
         }

@@ -36,7 +36,7 @@ record LifecyclePages(Path folder, Terminal terminal, LocalStack stack) {
 
     void removePipeline() throws Exception {
         List<String> steps = steps("docs/how-to/maintain.md#remove-a-pipeline");
-        assertThat(terminal.start(steps.get(2)).awaitExit(3))
+        assertThat(terminal.start(steps.get(2)).awaitExit(1))
                 .as("while the connector runs")
                 .contains("slot outbox");
 

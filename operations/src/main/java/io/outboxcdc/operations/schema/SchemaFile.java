@@ -14,7 +14,7 @@ import java.util.Locale;
 import java.util.Map;
 import java.util.TreeMap;
 
-/** The names and script settings that {@code init} passes to {@code schema}. Unlike the generated SQL, they suit any release. */
+/** A pipeline's names and script settings, as {@code init} passes them to {@code schema}. */
 public record SchemaFile(PipelineNames names, Map<String, String> settings) {
 
     public static final String NAME = "schema.properties";

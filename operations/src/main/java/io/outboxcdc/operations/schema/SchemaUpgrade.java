@@ -2,6 +2,8 @@ package io.outboxcdc.operations.schema;
 
 import io.outboxcdc.pipeline.operation.OperationException;
 import io.outboxcdc.pipeline.postgres.AdvisoryLock;
+import io.outboxcdc.pipeline.postgres.Sql;
+import io.outboxcdc.sql.PipelineNames;
 import io.outboxcdc.sql.SqlScriptException;
 import io.outboxcdc.sql.SqlScripts;
 import io.outboxcdc.sql.internal.Poolers;
@@ -67,12 +69,40 @@ public record SchemaUpgrade(Connection connection, Duration patience, Consumer<S
                     + (script.equals(SchemaReader.SLOT_SCRIPT)
                             ? " (a new slot waits for open write transactions)"
                             : ""));
-            apply(scripts.only(script), logins).notices().stream()
-                    .filter(notice -> !notice.endsWith(", skipping"))
-                    .flatMap(String::lines)
-                    .forEach(line -> progress.accept("  " + withFlags(line)));
+            report(apply(scripts.only(script), logins));
         }
         SqlTransactions.run(connection, () -> logins.apply(connection));
+    }
+
+    /** Fails unless this release can remove the pipeline, or the roles that an earlier removal has left. */
+    public void requireRemovable(SchemaPlan plan) throws SQLException {
+        plan.requireNoDowngrade();
+        if (!plan.outbox().exists()
+                && !Sql.hasRows(connection, "SELECT FROM pg_class WHERE relowner = to_regrole(?)", plan.names().role("owner"))) {
+            throw new OperationException("Pipeline " + plan.names().name() + " is not installed in database "
+                    + connection.getCatalog() + ". Check --name and the database's address.");
+        }
+    }
+
+    /** Keeps the outbox, an inbox that is in use, and roles that another database uses. */
+    public void remove(PipelineNames names, boolean acceptLoss) throws SQLException, InterruptedException {
+        lock();
+        SqlScripts scripts = SqlScripts.migrations().named(names).with("outbox.accept_loss", acceptLoss ? "on" : "off");
+        try {
+            for (String script : List.of("uninstall", "drop_unused_inbox", "drop_roles")) {
+                scripts.only("migrations/" + script + ".sql").applyTo(connection).forEach(this::report);
+            }
+        } catch (SqlScriptException e) {
+            throw new OperationException(
+                    String.valueOf(e.getMessage()).replace("SET outbox.accept_loss = on", "pass --accept-loss"), e);
+        }
+    }
+
+    private void report(SqlScripts.Applied script) {
+        script.notices().stream()
+                .filter(notice -> !notice.endsWith(", skipping"))
+                .flatMap(String::lines)
+                .forEach(line -> progress.accept("  " + withFlags(line)));
     }
 
     private SqlScripts.Applied apply(SqlScripts script, Logins logins) throws SQLException, InterruptedException {

@@ -83,7 +83,11 @@ class InstallationPagesIT extends EachPostgresVersion {
     void psqlLeadsToTheSameRolesAsTheCommandEvenWithoutPublicAccess() throws Exception {
         database.run("REVOKE ALL ON DATABASE " + database.name() + " FROM PUBLIC");
         try {
-            shell(DocumentedBlocks.in(PAGE, "psql", "sh").get(0), 0);
+            shell(
+                    "PATH=$PWD:$PATH; cd " + folder + "\n"
+                            + DocumentedBlocks.in(PAGE, "Apply the scripts", "sh").get(0)
+                            + DocumentedBlocks.in(PAGE, "psql", "sh").get(0),
+                    0);
             psql(DocumentedBlocks.in(PAGE, "psql", "sql").get(0), 0);
 
             schema(database, "status").expect(0);
@@ -155,9 +159,9 @@ class InstallationPagesIT extends EachPostgresVersion {
     void theFirstCommandInstallsTheOutboxAgainAfterARemoval(boolean withoutRoles) throws Exception {
         apply(List.of("DB"), "--writer=shop_app");
         schema(database, "apply", "--only=inbox").expect(0);
-        uninstall();
+        psql(migration("uninstall"), 0);
         if (withoutRoles) {
-            psql(dropRoles(), 0);
+            psql(migration("drop_roles"), 0);
         }
 
         schema(database, "apply").expect(0);
@@ -182,16 +186,10 @@ class InstallationPagesIT extends EachPostgresVersion {
                 .toArray(String[]::new));
         List<String> installed = database.query(PRIVILEGES);
 
-        psql(dropRoles(), 3);
+        psql(migration("drop_roles"), 0);
         assertThat(database.query(PRIVILEGES)).isEqualTo(installed);
 
-        database.run("ALTER ROLE postgres SET outbox.accept_loss = on");
-        try {
-            uninstall();
-        } finally {
-            database.run("ALTER ROLE postgres RESET outbox.accept_loss");
-        }
-        psql(dropRoles(), 0);
+        schema(database, "remove", "--yes", "--accept-loss").expect(0);
 
         assertThat(database.query(ROLES)).isEmpty();
         assertThat(database.query("SELECT id FROM outbox")).hasSize(1);
@@ -214,13 +212,8 @@ class InstallationPagesIT extends EachPostgresVersion {
                 .expect(0);
     }
 
-    private void uninstall() throws Exception {
-        psql("\\i " + TestDatabase.SCRIPTS.resolve("migrations/uninstall.sql"), 0);
-    }
-
-    private static String dropRoles() {
-        return DocumentedBlocks.in("docs/how-to/maintain.md#remove-a-pipeline", "Drop the roles", "sql")
-                .get(0);
+    private static String migration(String name) {
+        return "\\i " + TestDatabase.SCRIPTS.resolve("migrations/" + name + ".sql");
     }
 
     /** Without a terminal, psql reads passwords from its input. */

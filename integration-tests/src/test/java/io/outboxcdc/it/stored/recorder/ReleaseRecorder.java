@@ -256,11 +256,11 @@ class ReleaseRecorder {
         recording.run(Map.of(), "init " + files + " --name=outbox --shards=2");
         apply(
                 address,
-                SqlScripts.inFolder(files.resolve("sql"))
+                SqlScripts.inFolder(recording.home().resolve("sql"))
                         .with("outbox.shards", "2")
                         .with("outbox.reshard", "on"));
         sharded.insert(OutboxRow.of("before"));
-        sharded.execute(Files.readString(files.resolve("sql/migrations/reshard_1_switch.sql")));
+        sharded.execute(Files.readString(recording.home().resolve("sql/migrations/reshard_1_switch.sql")));
         sharded.insert(OutboxRow.of("after"));
         recording.dump(address, "cutover");
         FileUtils.copyDirectory(files.toFile(), recording.file("init").toFile(), file -> file.isFile());
