@@ -173,6 +173,9 @@ BEGIN
         SELECT 13, format('REVOKE ALL ON public.outbox FROM %I', rolname) FROM pg_roles
         WHERE rolname IN ('outbox_writer', 'outbox_monitor', 'outbox_relay') AND has_registry AND events IS NOT NULL
         UNION ALL
+        SELECT 13, 'REVOKE ALL ON public.outbox FROM outbox_owner' FROM pg_class
+        WHERE oid = events AND has_registry AND relowner <> 'outbox_owner'::regrole
+        UNION ALL
         -- Otherwise the tables that a partitioned outbox keeps would prevent DROP ROLE.
         SELECT 9, format('REVOKE ALL ON %s FROM outbox_monitor', oid::regclass) FROM pg_class
         WHERE relnamespace = 'public'::regnamespace AND relname = ANY (monitored)

@@ -4,6 +4,7 @@ import io.outboxcdc.cli.console.CommandFailure;
 import io.outboxcdc.cli.console.Invocation;
 import io.outboxcdc.cli.console.UsageError;
 import io.outboxcdc.operations.schema.Logins;
+import io.outboxcdc.operations.schema.SecretFiles;
 import io.outboxcdc.pipeline.model.Shard;
 import io.outboxcdc.sql.PipelineNames;
 import io.outboxcdc.sql.TableName;
@@ -209,8 +210,7 @@ public final class InitCommand implements Callable<Integer> {
     /** By default, the file that the README names. */
     private String passwordFile() {
         String secrets = secure == null ? SecureOptions.SECRETS : secure.secrets();
-        String file = name.equals(PipelineNames.STANDARD.name()) ? "database" : name;
-        return passwordFile == null ? secrets + "/" + file + ".password" : passwordFile;
+        return passwordFile == null ? secrets + "/" + SecretFiles.workersFileName(name) : passwordFile;
     }
 
     private Path workerConfig() {

@@ -20,9 +20,8 @@ record NextSteps(Path folder, PipelineFiles pipeline, String passwordFile, Set<S
                 Wrote the pipeline's files to %1$s, for %2$s.
                 Rows inserted into %3$s will be published to %4$s<aggregate_type>.
 
-                First follow the README's steps 1 to 3, with the passwords in %5$sDB_PASSWORD, %5$sMONITOR_PASSWORD,
-                %5$sMAINTENANCE_PASSWORD and %5$sRECOVERY_PASSWORD, and the first of them in %6$s.
-                Then continue with docs/how-to/tls-and-kubernetes.md#generated-files.
+                Follow docs/how-to/tls-and-kubernetes.md#generated-files, with the passwords in %5$sDB_PASSWORD,
+                %5$sMONITOR_PASSWORD, %5$sMAINTENANCE_PASSWORD and %5$sRECOVERY_PASSWORD, and the first of them in %6$s.
 
                 Your DBA creates the roles, and the database's owner installs the schema:
                      psql -d DATABASE -f %7$s

@@ -7,6 +7,7 @@ import io.outboxcdc.operations.schema.Logins;
 import io.outboxcdc.operations.schema.SchemaPlan;
 import io.outboxcdc.operations.schema.SchemaUpgrade;
 import io.outboxcdc.operations.schema.SchemaVersion;
+import io.outboxcdc.operations.schema.SecretFiles;
 import io.outboxcdc.operations.schema.SharedRoles;
 import io.outboxcdc.pipeline.operation.OperationException;
 import io.outboxcdc.pipeline.postgres.DatabaseAddress;
@@ -17,6 +18,7 @@ import picocli.CommandLine.Model.CommandSpec;
 import picocli.CommandLine.Option;
 import picocli.CommandLine.Spec;
 
+import java.nio.file.Path;
 import java.sql.Connection;
 import java.sql.SQLException;
 import java.time.Duration;
@@ -44,6 +46,13 @@ final class SchemaApplyCommand extends DatabaseCommand {
             paramLabel = "PART",
             description = "inbox, for a consumer, or outbox (default: as installed, or outbox).")
     private SchemaPlan.@Nullable Part only;
+
+    @Option(
+            names = "--secrets-dir",
+            paramLabel = "DIR",
+            description =
+                    "Generate the logins' passwords, and write a private file for the workers and one for the monitor.")
+    private @Nullable Path secretsFolder;
 
     @Option(
             names = "--set-passwords",
@@ -79,7 +88,9 @@ final class SchemaApplyCommand extends DatabaseCommand {
             }
             SchemaPlan plan = pipeline.plan(connection, settings, Optional.ofNullable(only), !writers.isEmpty());
             plan.requireNoDowngrade();
-            Logins logins = logins(plan, address);
+            Optional<SecretFiles> secrets = Optional.ofNullable(secretsFolder)
+                    .map(folder -> new SecretFiles(folder, plan.names(), address, Invocation.environment(command)));
+            Logins logins = logins(plan, address, secrets);
             new SharedRoles(connection, plan.passed()).requireOwn(plan, logins.changesRoles(connection));
             if (!replacePasswords) {
                 logins.requireNoReplacement(connection);
@@ -96,26 +107,34 @@ final class SchemaApplyCommand extends DatabaseCommand {
                 loginSteps.forEach(step -> output.say("Would " + step));
                 return output.finish("dry-run", 0);
             }
+            secrets.ifPresent(SecretFiles::write);
             upgrade.apply(plan, logins);
             loginSteps.forEach(step -> output.say("Done: " + step));
             SchemaReport.print(
                     SchemaPlan.read(connection, plan.names(), Map.of(), Optional.empty(), false),
                     plan::changes,
                     output);
+            secrets.ifPresent(files -> output.say("Copy " + files.workersFile()
+                    + " to each worker, and start the monitor with " + files.monitorsFile() + "."));
             return output.finish("applied", 0);
         } catch (SQLException e) {
             throw new OperationException(address, e, "See sql/README.md#without-a-superuser.");
         }
     }
 
-    private Logins logins(SchemaPlan plan, DatabaseAddress address) {
+    private Logins logins(SchemaPlan plan, DatabaseAddress address, Optional<SecretFiles> secrets) {
         boolean hasPasswords = setPasswords || replacePasswords;
         if (!plan.includesOutbox() && (hasPasswords || !writers.isEmpty())) {
             throw new UsageError(
                     "--set-passwords and --writer need an outbox. To add one to this database, pass --only outbox.");
         }
         Logins logins = new Logins(plan.names(), writers);
-        if (hasPasswords) {
+        if (secrets.isPresent()) {
+            if (!plan.scripts().contains("40_slot.sql")) {
+                throw new UsageError("--secrets-dir needs an outbox that a connector publishes.");
+            }
+            secrets.get().supply(logins);
+        } else if (hasPasswords) {
             List<String> unset = logins.readPasswords(Invocation.environment(command), address);
             if (!unset.isEmpty()) {
                 output.say("Leaving the logins of these unset variables unchanged: " + String.join(", ", unset) + ".");

@@ -6,5 +6,10 @@ import picocli.CommandLine.Command;
 @Command(
         name = "schema",
         description = "Installs, upgrades, inspects and removes the outbox and inbox in a database.",
-        subcommands = {SchemaStatusCommand.class, SchemaApplyCommand.class, SchemaSqlCommand.class, SchemaRemoveCommand.class})
+        subcommands = {
+            SchemaStatusCommand.class,
+            SchemaApplyCommand.class,
+            SchemaSqlCommand.class,
+            SchemaRemoveCommand.class
+        })
 public final class SchemaCommand {}

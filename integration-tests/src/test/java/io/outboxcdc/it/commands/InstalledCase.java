@@ -1,9 +1,9 @@
 package io.outboxcdc.it.commands;
 
 import com.fasterxml.jackson.databind.node.ObjectNode;
-import io.outboxcdc.it.fixture.GeneratedSql;
 import io.outboxcdc.it.fixture.CommandResult;
 import io.outboxcdc.it.fixture.ConnectorVariant;
+import io.outboxcdc.it.fixture.GeneratedSql;
 import io.outboxcdc.it.fixture.OperatedPipeline;
 import io.outboxcdc.it.fixture.OutboxTable;
 import io.outboxcdc.it.fixture.Outboxctl;

@@ -57,7 +57,7 @@ class NeighbourFilesIT {
                 .replace("DATABASE", "shop");
 
         List<String> shown = DocumentedBlocks.of(PAGE, "sh").stream()
-                .skip(1)
+                .skip(2)
                 .flatMap(String::lines)
                 .map(command -> command.replaceAll("\\./|\"\\$PWD\"/", "")
                         .replace("50GB", "SIZE")

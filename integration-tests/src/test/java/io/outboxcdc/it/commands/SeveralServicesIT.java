@@ -1,8 +1,8 @@
 package io.outboxcdc.it.commands;
 
 import com.fasterxml.jackson.databind.ObjectMapper;
-import io.outboxcdc.it.fixture.GeneratedSql;
 import io.outboxcdc.client.inbox.InboxConsumer;
+import io.outboxcdc.it.fixture.GeneratedSql;
 import io.outboxcdc.it.fixture.OutboxTable;
 import io.outboxcdc.it.fixture.Outboxctl;
 import io.outboxcdc.it.fixture.TestHome;
@@ -10,7 +10,6 @@ import io.outboxcdc.it.fixture.TestMonitors;
 import io.outboxcdc.it.fixture.Topics;
 import io.outboxcdc.monitor.SlotMonitor;
 import io.outboxcdc.sql.PipelineNames;
-import io.outboxcdc.sql.SqlScripts;
 import io.outboxcdc.sql.TableName;
 import io.outboxcdc.stack.LocalStack;
 import io.outboxcdc.stack.PostgresAddress;

@@ -2,15 +2,14 @@ package io.outboxcdc.it.delivery;
 
 import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.node.ObjectNode;
-import io.outboxcdc.it.fixture.GeneratedSql;
 import io.outboxcdc.it.commands.InitCommandIT;
+import io.outboxcdc.it.fixture.GeneratedSql;
 import io.outboxcdc.it.fixture.OperatedPipeline;
 import io.outboxcdc.it.fixture.TestMonitors;
 import io.outboxcdc.it.fixture.TestStacks;
 import io.outboxcdc.it.fixture.VerifyRun;
 import io.outboxcdc.it.fixture.WatchedPipeline;
 import io.outboxcdc.monitor.SlotMonitor;
-import io.outboxcdc.sql.SqlScripts;
 import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.MethodOrderer;
 import org.junit.jupiter.api.Order;
@@ -257,9 +256,7 @@ class StrictOrderIT extends OperatedPipeline {
         run(0, "init " + folder + " --name=strict --schema=strict --strict-order --force --shards=" + shards);
         InitCommandIT.fitToLocalStack(folder);
         try (Connection connection = pipeline.stack().postgres().connect()) {
-            GeneratedSql.scripts(folder)
-                    .with("outbox.reshard", "on")
-                    .applyTo(connection);
+            GeneratedSql.scripts(folder).with("outbox.reshard", "on").applyTo(connection);
         }
         outbox.execute("ALTER TABLE strict.outbox DROP CONSTRAINT outbox_event_legal");
     }

@@ -111,10 +111,9 @@ class ProductionPageIT {
     private void followTheLinksOfTheIntroduction() throws Exception {
         terminal.type(ReadmeIT.block("export JDBC_URL")
                 .replace("PGUSER=postgres", "PGUSER=shop_admin")
-                .replace("$(openssl rand -hex 16)", "secret")
                 .replace("...", "secret"));
         terminal.type("export PATH=\"$PWD/bin:$PATH\"; sh plugin/install-plugin.sh /opt/kafka/plugins");
-        terminal.type(ReadmeIT.block("(umask"));
+        terminal.type(steps.next("openssl").replace("$(openssl rand -hex 16)", "secret"));
         terminal.configureWorker(DocumentedBlocks.of("README.md", "properties").get(0));
     }
 

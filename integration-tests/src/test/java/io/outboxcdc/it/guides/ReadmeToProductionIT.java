@@ -39,7 +39,7 @@ import static org.assertj.core.api.Assertions.assertThatExceptionOfType;
  * production page and the exactly-once page.
  */
 @Tag("ci")
-@RequiresProgram({"curl", "tar", "psql", "openssl"})
+@RequiresProgram({"curl", "tar", "psql"})
 class ReadmeToProductionIT extends SharedServers {
 
     private static final String PRODUCTION = "docs/how-to/install.md#go-to-production";
@@ -47,13 +47,13 @@ class ReadmeToProductionIT extends SharedServers {
     private static final String INVOICES = "outbox.event.invoice";
     private static final String WAL_LIMIT = "max_slot_wal_keep_size";
     private static final String CLEAN = "Errors: 0. Warnings: 0.";
-    private static final String PASSWORDS = "env | sed -n 's/^OUTBOX_.*_PASSWORD=//p'";
+    private static final String PASSWORDS = "sed -n 's/^.*password=\\([0-9a-f]\\)/\\1/p' private/*";
 
     /** The README's commands from its second step on. */
     private record Steps(
             String export,
-            String passwordFile,
             String schema,
+            String passwordFile,
             String deploy,
             String post,
             String monitor,
@@ -114,8 +114,8 @@ class ReadmeToProductionIT extends SharedServers {
         step(page.next("install-plugin.sh").replaceFirst("mvn .*", ""));
         Steps steps = new Steps(
                 page.next("export"),
-                page.next("database.password"),
                 page.next("schema apply"),
+                page.next("database.password"),
                 page.next("deploy"),
                 page.next("curl"),
                 page.next("./slot-monitor").replace(" >> monitor.log 2>&1", ""),
@@ -125,17 +125,16 @@ class ReadmeToProductionIT extends SharedServers {
     }
 
     private void installTheFirstService(Steps steps) throws Exception {
-        quietly(terminal, steps.export + steps.passwordFile);
-        passwords.addAll(terminal.type(PASSWORDS).lines().toList());
+        quietly(terminal, steps.export);
+        assertThat(terminal.start("OUTBOX_DB_PASSWORD=change-me " + steps.schema)
+                        .awaitExit(1))
+                .contains("OUTBOX_DB_PASSWORD");
+        quietly(terminal, steps.schema + steps.passwordFile);
         terminal.configureWorker(DocumentedBlocks.of("README.md", "properties")
                 .get(0)
                 .replace("config.providers=", Neighbours.PROVIDERS + ","));
         restartWorker();
 
-        assertThat(terminal.start("OUTBOX_DB_PASSWORD=change-me " + steps.schema)
-                        .awaitExit(1))
-                .contains("OUTBOX_DB_PASSWORD");
-        quietly(terminal, steps.schema);
         startWriting();
         save(file);
         assertThat(terminal.start(steps.deploy).awaitExit(1)).contains("database.sslrootcert");
@@ -163,7 +162,7 @@ class ReadmeToProductionIT extends SharedServers {
         String ownDatabase = file.replace("\"shop\"", "\"billing\"");
         assertNothingIsReplacedWithoutAnotherName(second, steps, ownDatabase);
 
-        for (String command : List.of(steps.export, steps.passwordFile, steps.schema)) {
+        for (String command : List.of(steps.export, steps.schema, steps.passwordFile)) {
             quietly(second, asBilling(command));
         }
         passwords.addAll(second.type(PASSWORDS).lines().toList());
@@ -197,9 +196,8 @@ class ReadmeToProductionIT extends SharedServers {
     private static String asBilling(String text) {
         return text.replace("--name outbox", "--name billing")
                 .replace("name\": \"outbox\"", "name\": \"billing\"")
-                .replace("OUTBOX_", "OUTBOX_BILLING_")
-                .replace("secrets/database.password", "secrets/billing.password")
-                .replace("outbox_monitor", "billing_outbox_monitor");
+                .replace("/database.password", "/billing.password")
+                .replace("outbox-monitor", "billing-monitor");
     }
 
     private void assertTheServicesShareNothing() throws Exception {

@@ -20,6 +20,8 @@ import java.util.regex.Pattern;
 /** The steps after the scripts: passwords for the pipeline's logins, and write access for applications. */
 public final class Logins {
 
+    static final List<String> KINDS = List.of("cdc", "monitor", "maintenance", "recovery");
+
     private static final String REPLICATES =
             "SELECT rolreplication OR pg_has_role(oid, to_regrole('rds_replication'), 'MEMBER') FROM pg_roles WHERE rolname = ?";
 
@@ -49,25 +51,37 @@ public final class Logins {
      */
     public List<String> readPasswords(Map<String, String> environment, DatabaseAddress address) {
         List<String> missing = new ArrayList<>();
-        for (String kind : List.of("cdc", "monitor", "maintenance", "recovery")) {
-            String variable =
-                    variablePrefix(names) + (kind.equals("cdc") ? "DB" : kind.toUpperCase(Locale.ROOT)) + "_PASSWORD";
-            String password = environment.getOrDefault(variable, "");
+        for (String kind : KINDS) {
+            String password = exported(kind, environment);
             if (password.isEmpty()) {
-                missing.add(variable);
-            } else if (EXAMPLE.matcher(password).matches()) {
-                throw new OperationException(
-                        variable + " has a password from the manual or the demo, which anyone can read."
-                                + " Choose another, as with: openssl rand -hex 16. Nothing was changed.");
+                missing.add(variable(kind));
             } else {
-                passwords.put(names.role(kind), new Password(address, names.role(kind), password));
+                add(new Password(address, names.role(kind), password, false));
             }
         }
         if (passwords.isEmpty()) {
             throw new OperationException("--set-passwords needs a password in at least one of "
-                    + String.join(", ", missing) + ". Nothing was changed.");
+                    + String.join(", ", missing) + ". To generate them, pass --secrets-dir. Nothing was changed.");
         }
         return missing;
+    }
+
+    /** The password in a login's variable; empty if there is none. */
+    String exported(String kind, Map<String, String> environment) {
+        String password = environment.getOrDefault(variable(kind), "");
+        if (EXAMPLE.matcher(password).matches()) {
+            throw new OperationException(variable(kind) + " has a password from the manual or the demo, which anyone"
+                    + " can read. Choose another, as with: openssl rand -hex 16. Nothing was changed.");
+        }
+        return password;
+    }
+
+    void add(Password password) {
+        passwords.put(password.role(), password);
+    }
+
+    private String variable(String kind) {
+        return variablePrefix(names) + (kind.equals("cdc") ? "DB" : kind.toUpperCase(Locale.ROOT)) + "_PASSWORD";
     }
 
     /** Checks that the writers exist, and describes each step. */
@@ -96,7 +110,7 @@ public final class Logins {
             throw new OperationException("Pipeline " + names.name() + " already has other passwords for "
                     + String.join(", ", replaced) + ", and new ones would lock out its programs. Nothing was changed."
                     + " For a second service, use its own database and --name. To keep the passwords, omit"
-                    + " --set-passwords. To rotate them, pass --replace-passwords.");
+                    + " --set-passwords or --secrets-dir. To rotate them, pass --replace-passwords.");
         }
     }
 
@@ -132,7 +146,7 @@ public final class Logins {
         missingLogins(connection).forEach(statement -> lines.add(statement + ";"));
         if (!passwords.isEmpty()) {
             lines.add(
-                    "-- Enter the passwords that were exported. If they are already set, omit --set-passwords instead.");
+                    "-- Enter the passwords of the variables or of --secrets-dir. If they are already set, omit that flag or --set-passwords.");
         }
         passwords.keySet().forEach(role -> lines.add("\\password " + role));
         return lines;

@@ -11,7 +11,7 @@ import java.sql.Statement;
 import java.util.Base64;
 
 /** The password that a role is to have. */
-record Password(DatabaseAddress address, String role, String text) {
+record Password(DatabaseAddress address, String role, String text, boolean generated) {
 
     private static final String HASH = "SELECT rolpassword FROM pg_authid WHERE rolname = ? AND rolpassword <> ''";
 
@@ -20,10 +20,15 @@ record Password(DatabaseAddress address, String role, String text) {
             SELECT rolname ~ '_(maintenance|recovery)$' OR EXISTS (SELECT FROM pg_stat_activity WHERE usename = rolname)
             FROM pg_roles WHERE rolname = ?""";
 
-    /** Whether the role has another password. Only a superuser can read it, so for anyone else a failed login decides. */
+    /**
+     * Whether the role has another password. Only a superuser can read it. For anyone else a failed login decides, and a generated
+     * password is only for a new role.
+     */
     boolean replacesAnother(Connection connection) throws SQLException {
         if (!Sql.isTrue(connection, "SELECT has_table_privilege('pg_catalog.pg_authid', 'SELECT')")) {
-            return Sql.isTrue(connection, IN_USE, role) && !logsIn(text);
+            return generated
+                    ? Sql.hasRows(connection, IN_USE, role)
+                    : Sql.isTrue(connection, IN_USE, role) && !logsIn(text);
         }
         for (String hash : Sql.texts(connection, HASH, role)) {
             if (!hash.equals(hashedLike(hash))) {

@@ -41,6 +41,8 @@ public final class SchemaSql {
     }
 
     /**
+     * The SQL of one part.
+     *
      * @param part {@code outbox}, {@code slot}, {@code inbox}, or a script's file name
      * @throws IllegalArgumentException if the pipeline has no such part, or a setting cannot be written into a script
      */

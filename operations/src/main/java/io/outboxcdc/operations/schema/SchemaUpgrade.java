@@ -78,7 +78,10 @@ public record SchemaUpgrade(Connection connection, Duration patience, Consumer<S
     public void requireRemovable(SchemaPlan plan) throws SQLException {
         plan.requireNoDowngrade();
         if (!plan.outbox().exists()
-                && !Sql.hasRows(connection, "SELECT FROM pg_class WHERE relowner = to_regrole(?)", plan.names().role("owner"))) {
+                && !Sql.hasRows(
+                        connection,
+                        "SELECT FROM pg_class WHERE relowner = to_regrole(?)",
+                        plan.names().role("owner"))) {
             throw new OperationException("Pipeline " + plan.names().name() + " is not installed in database "
                     + connection.getCatalog() + ". Check --name and the database's address.");
         }
@@ -90,7 +93,9 @@ public record SchemaUpgrade(Connection connection, Duration patience, Consumer<S
         SqlScripts scripts = SqlScripts.migrations().named(names).with("outbox.accept_loss", acceptLoss ? "on" : "off");
         try {
             for (String script : List.of("uninstall", "drop_unused_inbox", "drop_roles")) {
-                scripts.only("migrations/" + script + ".sql").applyTo(connection).forEach(this::report);
+                scripts.only("migrations/" + script + ".sql")
+                        .applyTo(connection)
+                        .forEach(this::report);
             }
         } catch (SqlScriptException e) {
             throw new OperationException(

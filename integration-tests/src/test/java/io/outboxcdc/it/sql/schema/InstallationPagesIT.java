@@ -85,7 +85,8 @@ class InstallationPagesIT extends EachPostgresVersion {
         try {
             shell(
                     "PATH=$PWD:$PATH; cd " + folder + "\n"
-                            + DocumentedBlocks.in(PAGE, "Apply the scripts", "sh").get(0)
+                            + DocumentedBlocks.in(PAGE, "Apply the scripts", "sh")
+                                    .get(0)
                             + DocumentedBlocks.in(PAGE, "psql", "sh").get(0),
                     0);
             psql(DocumentedBlocks.in(PAGE, "psql", "sql").get(0), 0);

@@ -6,7 +6,9 @@ import io.outboxcdc.it.sql.fixture.EachPostgresVersion;
 import io.outboxcdc.it.sql.fixture.Events;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
 
+import java.nio.file.Path;
 import java.util.List;
 import java.util.Map;
 
@@ -20,7 +22,7 @@ class ManagedServiceIT extends EachPostgresVersion {
 
     /** On Amazon RDS, a role replaces the attribute REPLICATION. */
     @Test
-    void theServicesAdministratorNeedsNoSuperuser() throws Exception {
+    void theServicesAdministratorNeedsNoSuperuser(@TempDir Path folder) throws Exception {
         database.run(
                 "CREATE ROLE rds_replication",
                 "CREATE ROLE shop_app LOGIN",
@@ -33,7 +35,7 @@ class ManagedServiceIT extends EachPostgresVersion {
         assertThat(steps.get(1)).contains(login);
 
         Shell.run(
-                steps.get(1).replace(login, "\"$ADMIN_URL\"") + steps.get(3),
+                steps.get(1).replace(login, "\"$ADMIN_URL\"") + steps.get(2).replace("private", folder.toString()),
                 Map.of("ADMIN_URL", database.url("admin")));
 
         database.runAs("shop_app", Events.INSERT);

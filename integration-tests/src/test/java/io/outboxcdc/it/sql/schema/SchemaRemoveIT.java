@@ -33,12 +33,15 @@ class SchemaRemoveIT extends EachPostgresVersion {
         database.run(Events.INSERT);
         List<String> installed = leftovers(database);
 
-        assertThat(schema(database, "remove", "--name=billing", "--yes").expect(1).errors())
+        assertThat(schema(database, "remove", "--name=billing", "--yes")
+                        .expect(1)
+                        .errors())
                 .contains("--accept-loss");
         schema(database, "remove", "--name=biling", "--table=typo", "--yes").expect(1);
         schema(database, "remove", "--name=biling", "--yes", "--accept-loss").expect(1);
         schema(database, "remove", "--name=billing", "--accept-loss").expect(2);
-        schema(database, "remove", "--name=billing", "--accept-loss", "--dry-run").expect(0);
+        schema(database, "remove", "--name=billing", "--accept-loss", "--dry-run")
+                .expect(0);
         assertThat(leftovers(database)).isEqualTo(installed);
 
         database.run("SELECT pg_replication_slot_advance('billing_outbox', pg_current_wal_lsn())");
@@ -46,7 +49,8 @@ class SchemaRemoveIT extends EachPostgresVersion {
 
         assertThat(leftovers(database)).containsExactly("outbox");
         assertThat(database.query("SELECT id FROM outbox")).hasSize(1);
-        schema(database, "apply", "--name=billing", "--set=existing_rows=delivered").expect(0);
+        schema(database, "apply", "--name=billing", "--set=existing_rows=delivered")
+                .expect(0);
     }
 
     @ParameterizedTest

@@ -82,7 +82,8 @@ class SchemaSqlIT extends EachPostgresVersion {
     @Test
     void anInstallationOfTheLastReleaseUpgradesWithoutARepair() throws Exception {
         SchemaUpgradeIT.released("0.12.0").writeTo(folder);
-        Flyway flyway = flyway().sqlMigrationPrefix("").sqlMigrationSeparator("_").load();
+        Flyway flyway =
+                flyway().sqlMigrationPrefix("").sqlMigrationSeparator("_").load();
         flyway.migrate();
         database.run(Events.INSERT);
         schema(database, "status").expect(3);
@@ -104,10 +105,11 @@ class SchemaSqlIT extends EachPostgresVersion {
     @Test
     @RequiresProgram("psql")
     void thePagesCommandsCanBeRepeated() throws Exception {
-        String commands = DocumentedBlocks.in("sql/README.md", "Apply the scripts", "sh").get(0);
+        String commands =
+                DocumentedBlocks.in("sql/README.md", "Apply the scripts", "sh").get(0);
         String psql = DocumentedBlocks.in("sql/README.md", "psql", "sh").get(0);
-        Map<String, String> environment = Map.of(
-                "DATABASE_URL", "postgresql://postgres@127.0.0.1:" + database.port() + "/" + database.name());
+        Map<String, String> environment =
+                Map.of("DATABASE_URL", "postgresql://postgres@127.0.0.1:" + database.port() + "/" + database.name());
 
         Shell.run("cd " + folder + "; PATH=" + TestHome.path() + ":$PATH\n" + commands + psql + psql, environment);
 
@@ -126,7 +128,9 @@ class SchemaSqlIT extends EachPostgresVersion {
     }
 
     private FluentConfiguration flyway() {
-        return Flyway.configure().dataSource(database.url("postgres"), "postgres", "").locations("filesystem:" + folder);
+        return Flyway.configure()
+                .dataSource(database.url("postgres"), "postgres", "")
+                .locations("filesystem:" + folder);
     }
 
     private void write(String file, String options) throws IOException {
