@@ -83,7 +83,8 @@ class RecoveryScenariosIT {
 
     @AfterEach
     void cleanUp() throws Exception {
-        outbox.execute(OutboxTable.ofDeliveredRows("DELETE FROM outbox"));
+        outbox.execute("DELETE FROM outbox");
+        outbox.passDeletions();
         for (Outboxctl service : services) {
             service.signal("TERM");
             service.expect(0, SOON);
