@@ -59,7 +59,7 @@ BEGIN
     IF EXISTS (SELECT FROM pg_proc JOIN pg_roles r ON r.oid = proowner WHERE pg_proc.oid = to_regproc('public.outbox_event_is_legal')
             AND rolname ~ 'outbox[_]owner$' AND rolname <> 'outbox_owner') THEN
         RAISE EXCEPTION 'table public.outbox belongs to a pipeline with another name'
-            USING ERRCODE = 'wrong_object_type', HINT = 'Run outboxctl schema remove, which finds its name.';
+            USING ERRCODE = 'wrong_object_type', HINT = 'Run outboxctl schema remove, or print this script for that --name with outboxctl schema sql.';
     END IF;
     IF accept_loss NOT IN ('on', 'off') THEN
         RAISE EXCEPTION 'setting outbox.accept_loss is "%"', accept_loss

@@ -146,7 +146,7 @@ public final class Logins {
         missingLogins(connection).forEach(statement -> lines.add(statement + ";"));
         if (!passwords.isEmpty()) {
             lines.add(
-                    "-- Enter the passwords of the variables or of --secrets-dir. If they are already set, omit that flag or --set-passwords.");
+                    "-- Enter the exported or generated passwords. If they are already set, omit the flag that sets them instead.");
         }
         passwords.keySet().forEach(role -> lines.add("\\password " + role));
         return lines;

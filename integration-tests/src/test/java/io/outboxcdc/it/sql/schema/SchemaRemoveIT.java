@@ -10,6 +10,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
+import java.nio.file.Files;
 import java.sql.SQLException;
 import java.util.List;
 import java.util.Map;
@@ -69,6 +70,20 @@ class SchemaRemoveIT extends EachPostgresVersion {
         assertThat(leftovers(database))
                 .contains("inbox", "inbox_message", "inbox_consumer")
                 .noneMatch(name -> name.startsWith("outbox_"));
+    }
+
+    @Test
+    void anAdoptedOutboxKeepsItsOwnerAndLosesOurPrivileges() throws Exception {
+        database.run("CREATE ROLE app", "GRANT CREATE ON SCHEMA public TO app", "SET ROLE app");
+        database.run(Files.readString(TestDatabase.SCRIPTS.resolve("application/outbox.sql")), "RESET ROLE");
+        schema(database, "apply").expect(0);
+
+        schema(database, "remove", "--yes").expect(0);
+
+        assertThat(leftovers(database)).containsExactly("outbox");
+        assertThat(database.one("SELECT tableowner FROM pg_tables WHERE tablename = 'outbox'"))
+                .isEqualTo("app");
+        database.run("SET ROLE app", Events.INSERT, "RESET ROLE");
     }
 
     @Test

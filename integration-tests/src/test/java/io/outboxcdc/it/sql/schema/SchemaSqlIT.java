@@ -60,6 +60,22 @@ class SchemaSqlIT extends EachPostgresVersion {
     }
 
     @Test
+    void anEventThatTheTablesOwnerWritesBeforeTheSlotIsNoticed() throws Exception {
+        Files.copy(TestHome.path().resolve("sql/application/outbox.sql"), folder.resolve("V1__outbox.sql"));
+        write("R__outbox.sql", "");
+        flyway().load().migrate();
+        database.run(Events.INSERT);
+
+        write("R__outbox_slot.sql", "--only=slot");
+        assertThatThrownBy(flyway().load()::migrate).hasMessageContaining("existing_rows");
+        assertThat(database.query("TABLE pg_replication_slots")).isEmpty();
+
+        write("R__outbox_slot.sql", "--only=slot --set=existing_rows=publish");
+        flyway().load().migrate();
+        assertThat(database.one("SELECT owes_events FROM outbox_slot")).isEqualTo("t");
+    }
+
+    @Test
     void aFailureAtTheEndOfTheFileChangesNothing() throws Exception {
         write("R__outbox.sql", "--set=replication=off --set=server_offsets=maybe");
 
