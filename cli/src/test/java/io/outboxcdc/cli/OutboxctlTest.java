@@ -97,7 +97,7 @@ class OutboxctlTest {
         assertThat(leaves(Outboxctl.commandLine(Map.of(), new Interruption())))
                 .filteredOn(command -> command.getCommandSpec().findOption("--output") == null)
                 .map(CommandLine::getCommandName)
-                .containsOnly("init", "completion", "help");
+                .containsOnly("init", "sql", "completion", "help");
     }
 
     @Test
