@@ -11,9 +11,12 @@ import org.springframework.boot.test.system.CapturedOutput;
 import org.springframework.core.NestedExceptionUtils;
 import org.springframework.kafka.annotation.KafkaListener;
 
+import java.io.InputStream;
+import java.nio.charset.StandardCharsets;
 import java.sql.Connection;
 import java.sql.DriverManager;
 import java.sql.SQLException;
+import java.util.Objects;
 
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.catchThrowable;
@@ -46,6 +49,24 @@ class InboxPrivilegesIT extends ListenerFixture {
         database.execute(message.substring(message.indexOf("GRANT")));
         startAsRole("outbox.inbox.table=" + table);
         eventually(() -> assertThat(column("SELECT text FROM effect")).containsExactly("a"));
+    }
+
+    @Test
+    void anInboxFromAMigrationNeedsOnlyThePrintedGrant() throws Exception {
+        prepare();
+        try (InputStream migration = SqlScripts.class.getResourceAsStream("scripts/application/inbox.sql")) {
+            database.execute(new String(Objects.requireNonNull(migration).readAllBytes(), StandardCharsets.UTF_8));
+        }
+        createRole();
+        place("k", "a");
+
+        Throwable refusal = Objects.requireNonNull(catchThrowable(this::startAsRole));
+
+        String message = String.valueOf(
+                NestedExceptionUtils.getMostSpecificCause(refusal).getMessage());
+        database.execute(message.substring(message.indexOf("GRANT SELECT")));
+        startAsRole();
+        awaitEffects("a");
     }
 
     @Test
@@ -100,6 +121,10 @@ class InboxPrivilegesIT extends ListenerFixture {
                     .only("70_inbox.sql")
                     .applyTo(connection);
         }
+        createRole();
+    }
+
+    private void createRole() {
         database.execute("CREATE ROLE \"%1$s\" LOGIN; GRANT ALL ON effect, effect_seq_seq TO \"%1$s\"".formatted(role));
     }
 

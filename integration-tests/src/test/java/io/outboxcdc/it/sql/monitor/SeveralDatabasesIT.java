@@ -3,6 +3,7 @@ package io.outboxcdc.it.sql.monitor;
 import io.outboxcdc.it.fixture.ConnectorVariant;
 import io.outboxcdc.it.fixture.DiscoveredPipelines;
 import io.outboxcdc.it.fixture.MockConnect;
+import io.outboxcdc.it.sql.fixture.ApplicationTables;
 import io.outboxcdc.it.sql.fixture.EachPostgresVersion;
 import io.outboxcdc.it.sql.fixture.TestDatabase;
 import io.outboxcdc.sql.PipelineNames;
@@ -47,6 +48,7 @@ class SeveralDatabasesIT extends EachPostgresVersion {
     void installBoth() throws SQLException {
         billing = databases.create(version);
         database.apply();
+        ApplicationTables.create(billing, "outbox");
         billing.install(SqlScripts.bundled().named(BILLING));
         deploy(database, PipelineNames.STANDARD, "RUNNING");
         deploy(billing, BILLING, "RUNNING");

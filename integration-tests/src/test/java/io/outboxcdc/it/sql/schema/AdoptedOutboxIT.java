@@ -202,6 +202,22 @@ class AdoptedOutboxIT extends EachPostgresVersion {
         assertThat(doctor()).extracting(PrintedAdvice::code).doesNotContain("TABLE_GRANTEES");
     }
 
+    @Test
+    void removalLeavesBothTablesAsTheMigrationsCreatedThem() throws SQLException {
+        ApplicationTables.create(database, "inbox");
+        List<String> before = database.query(DEFINITION);
+        schema(database, "apply").expect(0);
+        assertThat(database.insertsInSlot()).isZero();
+
+        schema(database, "remove", "--yes").expect(0);
+
+        database.runAs(OWNER, Events.INSERT, "DELETE FROM outbox");
+        assertThat(database.query(DEFINITION)).isEqualTo(before);
+        assertThat(database.one(OWNER_OF_OUTBOX)).isEqualTo(OWNER);
+        assertThat(database.query("SELECT rolname FROM pg_roles WHERE rolname ~ 'box_'"))
+                .isEmpty();
+    }
+
     private static void expire(Upkeep upkeep) throws Exception {
         upkeep.round();
         upkeep.confirmAll();
