@@ -57,11 +57,12 @@ class StoredInboxIT {
             assertCheckpointsMatch(release, database);
         }
         if (release.minor() >= 12) {
-            assertASequenceIdIsClaimedForItsTopicOnly(database);
+            assertASequenceIdIsClaimedForItsTopicOnly(release, database);
         }
     }
 
-    private static void assertASequenceIdIsClaimedForItsTopicOnly(TestDatabase database) throws Exception {
+    private static void assertASequenceIdIsClaimedForItsTopicOnly(StoredRelease release, TestDatabase database)
+            throws Exception {
         List<String> topics = new ArrayList<>();
         InboxReceiver receiver = InboxReceiver.of(
                 source(database),
@@ -73,6 +74,10 @@ class StoredInboxIT {
         receiver.receive(StoredRecord.withId("returns", "42"));
 
         assertThat(topics).containsExactly("returns");
+
+        // An earlier claim has no lanes, and stands for every key.
+        receiver.receive(StoredRecord.withId("orders", "42", "another key"));
+        assertThat(topics.contains("orders")).isEqualTo(release.minor() >= 13);
     }
 
     private static PGSimpleDataSource source(TestDatabase database) {

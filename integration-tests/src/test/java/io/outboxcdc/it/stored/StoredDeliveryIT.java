@@ -22,6 +22,7 @@ import java.sql.SQLException;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
+import java.util.Set;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
@@ -60,6 +61,18 @@ class StoredDeliveryIT {
         }
         if (release.minor() >= 12) {
             assertRelayTopicsAndComparisons(release, database);
+        }
+        assertThat(database.one("SELECT require_audit FROM outbox_upkeep"))
+                .isEqualTo(release.minor() >= 13 ? "f" : "t");
+        assertThat(database.one("SELECT is_called FROM outbox_self_deleted"))
+                .isEqualTo(release.minor() >= 13 ? "t" : "f");
+        assertThat(database.one("SELECT outbox_deleted_events('outbox', false) IS NOT NULL"))
+                .as("a dump cannot show that no event was deleted")
+                .isEqualTo("t");
+        try (Connection connection = database.connect()) {
+            assertThat(new TopicRecord(new Statements(connection, OUTBOX.getFirst()))
+                            .ends(Set.of("outbox.event.invoice")))
+                    .hasSize(release.minor() >= 13 ? 1 : 0);
         }
     }
 

@@ -25,7 +25,11 @@ public record StoredRecord(
 
     /** A consumed record that has only an id and a key. */
     public static ConsumerRecord<byte[], byte[]> withId(String topic, String id) {
-        ConsumerRecord<byte[], byte[]> record = new ConsumerRecord<>(topic, 0, 0, id.getBytes(UTF_8), new byte[0]);
+        return withId(topic, id, id);
+    }
+
+    public static ConsumerRecord<byte[], byte[]> withId(String topic, String id, String key) {
+        ConsumerRecord<byte[], byte[]> record = new ConsumerRecord<>(topic, 0, 0, key.getBytes(UTF_8), new byte[0]);
         record.headers().add("id", id.getBytes(UTF_8));
         return record;
     }

@@ -83,17 +83,19 @@ class StoredSchemaIT {
 
         schema("status");
         assertThat(database.query("SELECT id FROM outbox")).contains(release.event("letter"));
-        // Retention refreshes its view of the catalog.
+        // Retention and the record of deletions refresh their views of the catalog.
         for (String table : tables) {
             assertThat(database.query("""
                     SELECT to_jsonb(s) FROM saved.%1$s s
-                    WHERE NOT EXISTS (SELECT FROM public.%1$s p WHERE to_jsonb(p) @> to_jsonb(s) - '{columns_lsn, column_versions}'::text[])""".formatted(table)))
+                    WHERE NOT EXISTS (SELECT FROM public.%1$s p WHERE to_jsonb(p) @> to_jsonb(s)
+                        - '{columns_lsn, column_versions, watched, watched_since, watched_lsn, passed_lsn}'::text[])""".formatted(table)))
                     .as("changed rows of " + table)
                     .isEmpty();
         }
         List<String> upgraded = database.query(CATALOG);
         database.empty();
         schema("apply", "--set=polling=on", "--set=replication=on");
+        schema("apply", "--only=inbox");
         assertThat(upgraded).containsExactlyInAnyOrderElementsOf(database.query(CATALOG));
     }
 

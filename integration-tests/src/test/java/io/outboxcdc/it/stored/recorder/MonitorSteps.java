@@ -25,6 +25,8 @@ record MonitorSteps(RecordedPipeline pipeline, Path work) {
                         pipeline.recording.home(), configuration(state, webhook), work.resolve("monitor.log"))) {
             pipeline.awaitTrue("EXISTS (TABLE outbox_audit_mark)");
             pipeline.awaitTrue("connector_settings IS NOT NULL FROM outbox_slot");
+            pipeline.outbox.execute("SELECT outbox_look_at_deletions()");
+            pipeline.awaitTrue("passed_lsn IS NOT NULL FROM outbox_deletion");
             pipeline.write("audited", "invoice", "2");
             pipeline.events.put("missing", pipeline.outbox.insertUnpublished());
             UUID accepted = pipeline.outbox.insertUnpublished();
