@@ -62,6 +62,7 @@ class ReleaseRecorder {
             outbox = pipeline.outbox;
             applyScripts();
             interruptRelay();
+            deleteEvent();
             applyScripts();
             createLogins();
             deliver();
@@ -77,6 +78,7 @@ class ReleaseRecorder {
             pipeline.stop(NAME);
             recordMove();
             interruptRecovery();
+            outbox.execute("UPDATE outbox_upkeep SET require_audit = false");
 
             recording.dump(stack.postgres(), "database");
             recording.save("events.json", pipeline.events);
@@ -93,6 +95,16 @@ class ReleaseRecorder {
                 SqlScripts.inFolder(recording.home().resolve("sql"))
                         .with("outbox.polling", "on")
                         .with("outbox.existing_rows", "delivered"));
+    }
+
+    /** A deletion in the inserting transaction sets both sequences. It precedes the slot, so no later recovery must accept a loss. */
+    private void deleteEvent() throws Exception {
+        outbox.execute("""
+                BEGIN;
+                INSERT INTO outbox (aggregate_type, aggregate_id, payload) VALUES ('deleted', '1', '{}');
+                DELETE FROM outbox WHERE aggregate_type = 'deleted';
+                COMMIT""");
+        pipeline.awaitTrue("is_called FROM outbox_self_deleted");
     }
 
     /** Those that Compose's volume has. */
@@ -132,12 +144,13 @@ class ReleaseRecorder {
         }
     }
 
-    /** An id that is no generated UUID is claimed for its topic only. */
+    /** An id that is no generated UUID is claimed for its topic and key only. */
     private void claimSequenceId() throws Exception {
         PGSimpleDataSource database = new PGSimpleDataSource();
         database.setUrl(stack.postgres().jdbcUrl());
         InboxReceiver.of(database, Inbox.of("shipping"), RetryPolicy.forever(), (_, _) -> {})
                 .receive(StoredRecord.withId("orders", "42"));
+        pipeline.awaitTrue("EXISTS (SELECT FROM inbox WHERE topics[2] LIKE 'orders/%')");
     }
 
     private void writeLetters() throws Exception {
@@ -213,6 +226,7 @@ class ReleaseRecorder {
             pipeline.awaitRecord("outbox.event.invoice", pipeline.write("relayed", "invoice", "7b"));
             relay.awaitUntil(() -> outbox.number("SELECT count(*) FROM outbox WHERE published_at IS NULL") == 0);
             relay.stop();
+            pipeline.awaitTrue("end_offsets <> '{}' FROM outbox_relay_topic");
         }
         UUID unmarked = pipeline.write("unmarked", "invoice", "8");
         try (Connection blocker = outbox.connect();
