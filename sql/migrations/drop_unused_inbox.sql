@@ -1,5 +1,5 @@
 -- Drops an inbox that was never used, with its roles. Before 0.13.0, every producer got one. PostgreSQL 14 to 18. Safe to reapply.
--- An inbox counts as used if it has a row, or if inbox_consumer was granted to a role.
+-- An inbox counts as used if it has a row, or if a role was granted inbox_consumer or INSERT.
 --
 -- Run as: a superuser, or the role that installed the inbox.
 
@@ -11,6 +11,8 @@ DO $unused$
 BEGIN
     IF NOT EXISTS (SELECT FROM pg_class WHERE oid = to_regclass('public.inbox_offset') AND relowner = to_regrole('inbox_owner'))
         OR EXISTS (SELECT FROM pg_auth_members WHERE roleid = to_regrole('inbox_consumer') AND NOT admin_option)
+        OR EXISTS (SELECT FROM pg_class, aclexplode(relacl) WHERE oid = to_regclass('public.inbox_offset')
+            AND privilege_type = 'INSERT' AND grantee NOT IN (relowner, to_regrole('inbox_consumer')))
     THEN
         RETURN;
     END IF;

@@ -171,7 +171,8 @@ BEGIN
           AND (proowner = 'outbox_owner'::regrole OR prorettype = 'event_trigger'::regtype)
         UNION ALL
         SELECT 13, format('REVOKE ALL ON public.outbox FROM %I', rolname) FROM pg_roles
-        WHERE rolname IN ('outbox_writer', 'outbox_monitor', 'outbox_relay') AND has_registry AND events IS NOT NULL
+        WHERE rolname IN ('outbox_owner', 'outbox_writer', 'outbox_monitor', 'outbox_relay') AND has_registry
+          AND oid <> (SELECT relowner FROM pg_class WHERE oid = events)
         UNION ALL
         SELECT 13, 'REVOKE ALL ON public.outbox FROM outbox_owner' FROM pg_class
         WHERE oid = events AND has_registry AND relowner <> 'outbox_owner'::regrole

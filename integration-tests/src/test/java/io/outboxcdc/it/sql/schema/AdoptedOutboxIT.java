@@ -218,6 +218,17 @@ class AdoptedOutboxIT extends EachPostgresVersion {
                 .isEmpty();
     }
 
+    @Test
+    void removalKeepsAnEmptyInboxThatAConsumerWasGranted() throws SQLException {
+        schema(database, "apply").expect(0);
+        schema(database, "apply", "--only=inbox").expect(0);
+        database.run("GRANT SELECT, INSERT, UPDATE, DELETE ON inbox, inbox_message, inbox_offset TO " + OWNER);
+
+        schema(database, "remove", "--yes").expect(0);
+
+        database.runAs(OWNER, "INSERT INTO inbox VALUES ('billing', '1')");
+    }
+
     private static void expire(Upkeep upkeep) throws Exception {
         upkeep.round();
         upkeep.confirmAll();
