@@ -26,7 +26,7 @@ BEGIN
     IF FOUND THEN
         RAISE EXCEPTION 'table public.outbox belongs to another pipeline, owned by %', other_owner
             USING ERRCODE = 'duplicate_table',
-                HINT = 'To continue that pipeline, run outboxctl init with its --name, or without --name if you chose none. For a second one, pass another --schema or --table.';
+                HINT = 'To continue that pipeline, run outboxctl schema apply with its --name, or without --name if you chose none. For a second one, pass another --table.';
     END IF;
     -- An application's table may have the name of an internal one. Each of ours is recognized by one column.
     SELECT string_agg(name, ', ') INTO taken FROM (VALUES
@@ -42,7 +42,7 @@ BEGIN
       AND NOT EXISTS (SELECT FROM pg_attribute WHERE attrelid = to_regclass(name) AND attname = marker);
     IF taken IS NOT NULL THEN
         RAISE EXCEPTION 'the outbox needs table names that are already in use: %', taken
-            USING ERRCODE = 'duplicate_table', HINT = 'Run outboxctl init with another --schema or --table.';
+            USING ERRCODE = 'duplicate_table', HINT = 'Run outboxctl schema apply with another --table.';
     END IF;
     -- The owner needs CREATE to be given objects, and later to create partitions.
     IF NOT (has_schema_privilege('outbox_owner', 'public', 'USAGE')

@@ -254,15 +254,13 @@ BEGIN
 END
 $id$;
 
--- Writers may read, because ORMs insert with RETURNING. It is granted once, so that applying the scripts again does not undo a REVOKE.
+-- Writers may read, because ORMs insert with RETURNING. Only a new installation grants that, so that an upgrade shows no payload
+-- to a role that could not read it before.
 DO $returning$
 BEGIN
-    IF to_regclass('public.outbox_schema_version') IS NOT NULL AND has_table_privilege('outbox_writer', 'public.outbox', 'INSERT') THEN
-        IF EXISTS (SELECT FROM public.outbox_schema_version WHERE script = '20_outbox.sql' AND version !~ '^0[.]([0-9]|1[0-2])[.]') THEN
-            RETURN;
-        END IF;
+    IF NOT has_table_privilege('outbox_writer', 'public.outbox', 'INSERT') THEN
+        GRANT SELECT ON public.outbox TO outbox_writer;
     END IF;
-    GRANT SELECT ON public.outbox TO outbox_writer;
 END
 $returning$;
 

@@ -174,9 +174,6 @@ BEGIN
         WHERE rolname IN ('outbox_owner', 'outbox_writer', 'outbox_monitor', 'outbox_relay') AND has_registry
           AND oid <> (SELECT relowner FROM pg_class WHERE oid = events)
         UNION ALL
-        SELECT 13, 'REVOKE ALL ON public.outbox FROM outbox_owner' FROM pg_class
-        WHERE oid = events AND has_registry AND relowner <> 'outbox_owner'::regrole
-        UNION ALL
         -- Otherwise the tables that a partitioned outbox keeps would prevent DROP ROLE.
         SELECT 9, format('REVOKE ALL ON %s FROM outbox_monitor', oid::regclass) FROM pg_class
         WHERE relnamespace = 'public'::regnamespace AND relname = ANY (monitored)

@@ -92,6 +92,10 @@ class StoredSchemaIT {
                     .as("changed rows of " + table)
                     .isEmpty();
         }
+        // An upgrade lets no writer read payloads. The changelog has this step for ORMs.
+        assertThat(database.one("SELECT has_table_privilege('outbox_writer', 'outbox', 'SELECT')"))
+                .isEqualTo("f");
+        database.run("GRANT SELECT ON outbox TO outbox_writer");
         List<String> upgraded = database.query(CATALOG);
         database.empty();
         schema("apply", "--set=polling=on", "--set=replication=on");
