@@ -54,7 +54,16 @@ record AuditStart(AuditStore store, AuditScope scope, TopicLog log) {
     private static final String SOME_TYPES =
             "SELECT DISTINCT type FROM (SELECT %s AS type, xmin, %s FROM %s LIMIT 1000) AS event";
 
-    private record Sample(Set<String> destinations, Optional<Checkpoint> earlier) {}
+    /**
+     * Where the comparison begins.
+     *
+     * @param oldestRow empty if no row of that transaction or a later one was visible. An open transaction may still add some
+     */
+    record Beginning(long xid, Optional<Instant> oldestRow) {
+        static final Beginning NOW = new Beginning(Long.MAX_VALUE, Optional.empty());
+    }
+
+    private record Sample(Set<String> destinations, Beginning beginning) {}
 
     void run() throws SQLException, InterruptedException {
         EventTopics topics = EventTopics.of(scope.pipeline());
@@ -75,7 +84,7 @@ record AuditStart(AuditStore store, AuditScope scope, TopicLog log) {
         store.begin(
                 Checkpoints.routing(scope.pipeline(), scope.tables()),
                 LogPositions.NONE.advance(ranges, Map.of()),
-                sample.earlier(),
+                sample.beginning(),
                 scope.bytes(store.connection()) > 0);
     }
 
@@ -98,18 +107,18 @@ record AuditStart(AuditStore store, AuditScope scope, TopicLog log) {
     }
 
     /**
-     * A checkpoint before the existing rows that our retention will delete, so that the first window compares them. Rows that
+     * A position before the existing rows that our retention will delete, so that the first window compares them. Rows that
      * precede the audit's tables can precede the slot too, and so were never meant to be in Kafka. Retention takes all earlier rows
      * for compared, so a restart, or a lack of space for sorting, skips rows only if no outbox requires an audit.
      */
-    private Optional<Checkpoint> beforeRetainedRows() throws SQLException {
+    private Beginning beforeRetainedRows() throws SQLException {
         Connection connection = store.connection();
         boolean required = false;
         long sortBytes = 0;
         for (TableName outbox : scope.ids()) {
             StoredTable upkeep = OutboxStore.probe(connection, outbox, UPKEEP);
             if (!upkeep.exists()) {
-                return Optional.empty();
+                return Beginning.NOW;
             }
             required |= requiresAudit(upkeep);
             sortBytes += Sql.number(connection, SORT_BYTES, outbox.sql(), outbox.sql());
@@ -117,7 +126,7 @@ record AuditStart(AuditStore store, AuditScope scope, TopicLog log) {
         File folder = new File(System.getProperty("java.io.tmpdir"));
         boolean fits = sortBytes <= folder.getUsableSpace();
         if (!required && (store.hasBegun() || !fits)) {
-            return Optional.empty();
+            return Beginning.NOW;
         }
         if (!fits) {
             throw new CannotAuditException("comparing the existing rows needs " + Math.ceilDiv(sortBytes, 1 << 20)
@@ -134,7 +143,7 @@ record AuditStart(AuditStore store, AuditScope scope, TopicLog log) {
                 connection,
                 OLDEST_ROW.formatted(times),
                 row -> row.getObject(1, OffsetDateTime.class).toInstant());
-        return oldest.map(time -> Checkpoint.first(xid, time));
+        return new Beginning(xid, oldest);
     }
 
     private boolean requiresAudit(StoredTable upkeep) throws SQLException {

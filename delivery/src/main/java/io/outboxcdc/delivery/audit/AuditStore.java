@@ -11,6 +11,7 @@ import io.outboxcdc.sql.internal.task.store.SupportingTable;
 
 import java.sql.Connection;
 import java.sql.SQLException;
+import java.time.Instant;
 import java.time.OffsetDateTime;
 import java.time.ZoneOffset;
 import java.util.List;
@@ -140,16 +141,18 @@ record AuditStore(Connection connection, AuditFindingsTable findings) {
     /**
      * Stores the first checkpoint. The positions must have been read before the call.
      *
-     * @param earlier the checkpoint if it is in the past. The records of its transactions can be anywhere in the topics
+     * @param beginning if it has rows, their records can be anywhere in the topics
      * @param hasRows whether there may be rows before the checkpoint, whose routing is unknown
      */
-    void begin(UUID routing, LogPositions positions, Optional<Checkpoint> earlier, boolean hasRows)
+    void begin(UUID routing, LogPositions positions, AuditStart.Beginning beginning, boolean hasRows)
             throws SQLException {
         write(() -> {
             boolean first = history().isEmpty();
             if (first) {
                 Mark now = Mark.take(connection);
-                Checkpoint checkpoint = earlier.orElse(Checkpoint.first(now.xid(), now.time()));
+                Optional<Instant> earlier = beginning.oldestRow();
+                Checkpoint checkpoint =
+                        Checkpoint.first(Math.min(beginning.xid(), now.xid()), earlier.orElse(now.time()));
                 boolean restored =
                         Sql.execute(connection, "DELETE FROM " + table(AUDIT_MARK) + " WHERE pipeline = ?", pipeline())
                                 > 0;

@@ -13,7 +13,9 @@ import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.EnumSource;
 import org.junit.jupiter.params.provider.ValueSource;
 
+import java.sql.Connection;
 import java.sql.SQLException;
+import java.sql.Statement;
 import java.time.Duration;
 import java.util.List;
 import java.util.UUID;
@@ -60,6 +62,27 @@ class AuditStartIT extends AuditedDatabase {
         install(partitionBy);
 
         assertKeptUntilTheyArrive(expiredRows("lost", 3));
+    }
+
+    @Test
+    void aTransactionThatIsOpenWhenTheAuditOfAnEmptyOutboxStartsIsCompared() throws Exception {
+        install("none");
+        try (Connection writer = database.connect();
+                Statement statement = writer.createStatement()) {
+            statement.execute("BEGIN; " + insert("lost", 3, "now() - interval '30 days'"));
+            commandRound();
+            statement.execute("COMMIT");
+        }
+
+        List<String> lost = database.query("SELECT id FROM outbox");
+
+        await().pollInSameThread().pollInterval(Duration.ofMillis(1)).untilAsserted(() -> {
+            maintain();
+            assertThat(database.query("SELECT event_id FROM outbox_audit_event"))
+                    .hasSameElementsAs(lost);
+        });
+        maintain();
+        assertThat(database.query("SELECT id FROM outbox")).hasSize(3);
     }
 
     @Test
