@@ -4,7 +4,6 @@ import com.fasterxml.jackson.databind.JsonNode;
 import io.outboxcdc.it.fixture.ConnectCalls;
 import io.outboxcdc.it.fixture.ConnectorVariant;
 import io.outboxcdc.it.fixture.OperatedPipeline;
-import io.outboxcdc.it.fixture.OutboxTable;
 import io.outboxcdc.it.fixture.Outboxctl;
 import io.outboxcdc.it.fixture.PrintedAdvice;
 import io.outboxcdc.it.fixture.TestMonitors;
@@ -64,7 +63,8 @@ class ChangedPublicationIT extends OperatedPipeline {
     /** A recovery's verdict covers the whole table, including the duplicates that another test has caused. */
     @BeforeEach
     void emptyTables() throws SQLException {
-        outbox.execute(OutboxTable.ofDeliveredRows("TRUNCATE own, outbox"));
+        outbox.execute("TRUNCATE own, outbox");
+        outbox.passDeletions();
     }
 
     @ParameterizedTest

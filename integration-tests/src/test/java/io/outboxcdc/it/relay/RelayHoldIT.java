@@ -134,9 +134,10 @@ class RelayHoldIT extends OnRelayStack {
         String write = """
                 WITH next AS (UPDATE account SET version = version + 1 WHERE id %% 2 = %s RETURNING *, (version + id * 7) %% 200 AS fault)
                 INSERT INTO outbox (aggregate_type, aggregate_id, payload, headers)
-                SELECT CASE fault WHEN 0 THEN 'kill!' ELSE 'kill' END, id, to_jsonb(version), CASE fault WHEN 5 THEN '[]'::jsonb END FROM next;
+                SELECT CASE fault WHEN 0 THEN '' ELSE 'kill' END, id, to_jsonb(version), CASE fault WHEN 5 THEN '[]'::jsonb END FROM next;
                 SELECT pg_sleep(0.05)""";
-        String redrive = REDRIVE.formatted("published_at < 'infinity'");
+        String redrive = REDRIVE.formatted("published_at < 'infinity'")
+                .replace("SELECT id, aggregate_type,", "SELECT id, 'kill',");
         List<RelayProcess> relays = List.of(relay("one", Map.of()), relay("two", Map.of()));
         AtomicBoolean running = new AtomicBoolean(true);
         ExecutorService threads = Executors.newCachedThreadPool();
