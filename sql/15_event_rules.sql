@@ -37,7 +37,8 @@ BEGIN
         ('public.outbox_relay_topic', 'lost_at'), ('public.outbox_kept_copy', 'columns'),
         ('public.outbox_schema_version', 'given'), ('public.outbox_audit_state', 'routed_xid'),
         ('public.outbox_audit_mark', 'before_xid'), ('public.outbox_audit_event', 'found_at'),
-        ('public.outbox_large_row', 'row_xmin'), ('public.outbox_letter_scan', 'next_offset')) AS internal (name, marker)
+        ('public.outbox_large_row', 'row_xmin'), ('public.outbox_letter_scan', 'next_offset'),
+        ('public.outbox_presence', 'instance')) AS internal (name, marker)
     WHERE to_regclass(name) IS NOT NULL
       AND NOT EXISTS (SELECT FROM pg_attribute WHERE attrelid = to_regclass(name) AND attname = marker);
     IF taken IS NOT NULL THEN

@@ -10,6 +10,7 @@
 --   outbox_kept_row        events with an unresolved dead letter, whose rows stay; outbox_keep_rows adds them
 --   outbox_kept_copy       copies of the kept rows whose dead letters omit a value, in case another job deletes them
 --   outbox_large_row       expired rows too large for a dead letter; kept until the dead-letter topic has been scanned
+--   outbox_presence        what each running monitor and recovery service last reported about a slot
 --   outbox_look_at_slots   marks slots that skipped events as having a replay pending
 --   outbox_look_at_columns keeps rows that predate an upgrade or a column change, until the same scan
 --   outbox_keep_events     marks one slot in the same way, for gaps that the connector or the slot monitor detects
@@ -137,6 +138,16 @@ CREATE UNLOGGED TABLE IF NOT EXISTS public.outbox_letter_scan (
     PRIMARY KEY (topic_id, record_partition)
 );
 
+-- Unlogged, so that a report costs only a commit record, and no standby or physical backup inherits one.
+CREATE UNLOGGED TABLE IF NOT EXISTS public.outbox_presence (
+    slot_name  name,
+    instance   uuid,
+    pid        int, -- the session that holds the program's advisory lock; NULL behind a pooler
+    expires_at timestamptz NOT NULL,
+    report     jsonb       NOT NULL,
+    PRIMARY KEY (slot_name, instance)
+);
+
 INSERT INTO public.outbox_upkeep (partition_by)
 SELECT lower(nullif(nullif(current_setting('outbox.partition_by', true), ''), 'none'))
 WHERE NOT EXISTS (SELECT FROM public.outbox_upkeep);
@@ -161,6 +172,7 @@ COMMENT ON COLUMN public.outbox_upkeep.large_row_bytes IS
     'Rows that are larger as JSON stay until the dead-letter topic was checked. NULL: no row waits for that check.';
 COMMENT ON COLUMN public.outbox_upkeep.require_audit IS
     'false: expired rows that no running audit covers are deleted without a comparison with Kafka, even if their topic was lost.';
+COMMENT ON TABLE public.outbox_presence IS 'What each running monitor and recovery service last reported about a slot.';
 COMMENT ON TABLE public.outbox_letter_scan IS 'How far dead letters were read into outbox_kept_row.';
 COMMENT ON TABLE public.outbox_kept_row IS 'Events with an unresolved dead letter. Retention keeps their rows.';
 COMMENT ON TABLE public.outbox_kept_copy IS 'Copies of kept rows whose dead letters are incomplete, for redrive --rebuild.';
@@ -656,7 +668,7 @@ END
 $delete$;
 
 CALL public.outbox_adopt(ARRAY['public.outbox_upkeep', 'public.outbox_retention_mark', 'public.outbox_kept_row',
-    'public.outbox_kept_copy', 'public.outbox_large_row', 'public.outbox_letter_scan'],
+    'public.outbox_kept_copy', 'public.outbox_large_row', 'public.outbox_letter_scan', 'public.outbox_presence'],
     ARRAY['public.outbox_keep_rows(text[])', 'public.outbox_letter_limit(int)',
     'public.outbox_release_rows(text[], text)', 'public.outbox_keep_only_copy(text)',
     'public.outbox_kept_query()', 'public.outbox_kept_reason()', 'public.outbox_note_large_rows(regclass, tid[])',
@@ -678,6 +690,7 @@ GRANT SELECT ON public.outbox_kept_row TO outbox_cdc;
 GRANT EXECUTE ON FUNCTION public.outbox_keep_rows(text[]) TO outbox_cdc, outbox_monitor;
 GRANT EXECUTE ON FUNCTION public.outbox_lacks_audit() TO outbox_monitor;
 GRANT SELECT ON public.outbox_upkeep, public.outbox_kept_row TO outbox_monitor;
+GRANT SELECT, INSERT, UPDATE, DELETE ON public.outbox_presence TO outbox_monitor;
 
 -- Record the columns now instead of at the next maintenance run, so that rows written after an upgrade expire normally.
 DO $$ BEGIN PERFORM public.outbox_look_at_columns(); END $$;

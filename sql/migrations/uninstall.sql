@@ -24,7 +24,7 @@ DECLARE
     relations constant name[] := ARRAY[
         'outbox_schema_version', 'outbox_slot', 'outbox_slot_log',
         'outbox_upkeep', 'outbox_retention_mark', 'outbox_kept_row', 'outbox_kept_copy', 'outbox_large_row', 'outbox_letter_scan',
-        'outbox_partition', 'outbox_deletion', 'outbox_deleted_lsn', 'outbox_self_deleted',
+        'outbox_partition', 'outbox_deletion', 'outbox_deleted_lsn', 'outbox_self_deleted', 'outbox_presence',
         'outbox_waiting', 'outbox_held', 'outbox_hold_schema', 'outbox_hold_reader', 'outbox_hold_decision',
         'outbox_shard', (parse_ident('public.outbox_relay'))[2], 'outbox_relay_topic',
         'outbox_audit_state', 'outbox_audit_mark', 'outbox_audit_event',

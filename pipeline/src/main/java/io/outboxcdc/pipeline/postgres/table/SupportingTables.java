@@ -22,6 +22,7 @@ import static io.outboxcdc.sql.internal.task.store.SupportingTable.KEPT_ROW;
 import static io.outboxcdc.sql.internal.task.store.SupportingTable.LARGE_ROW;
 import static io.outboxcdc.sql.internal.task.store.SupportingTable.LETTER_SCAN;
 import static io.outboxcdc.sql.internal.task.store.SupportingTable.PARTITION;
+import static io.outboxcdc.sql.internal.task.store.SupportingTable.PRESENCE;
 import static io.outboxcdc.sql.internal.task.store.SupportingTable.RETENTION_MARK;
 import static io.outboxcdc.sql.internal.task.store.SupportingTable.SCHEMA_VERSION;
 import static io.outboxcdc.sql.internal.task.store.SupportingTable.SLOT;
@@ -51,6 +52,7 @@ public final class SupportingTables {
             new Script(
                     "25_upkeep.sql", "delete_old", List.of(UPKEEP, RETENTION_MARK, KEPT_ROW, LARGE_ROW, LETTER_SCAN)),
             new Script("25_upkeep.sql", "keep_only_copy", List.of(KEPT_COPY)),
+            new Script("25_upkeep.sql", "lacks_audit", List.of(PRESENCE)),
             new Script("26_partitions.sql", "drop_partitions", List.of(PARTITION)),
             new Script("57_audit.sql", "replay_count", List.of(AUDIT_STATE, AUDIT_MARK, AUDIT_EVENT)));
 

@@ -21,6 +21,7 @@ public enum SupportingTable {
     LARGE_ROW("row_xmin"),
     LETTER_SCAN("next_offset"),
 
+    PRESENCE("instance"),
     HELD("hold_key"),
     HOLD_SCHEMA("schema_id"),
     HOLD_READER("slot_name"),
