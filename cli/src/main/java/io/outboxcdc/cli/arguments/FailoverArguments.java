@@ -2,7 +2,7 @@ package io.outboxcdc.cli.arguments;
 
 import io.outboxcdc.cli.console.UsageError;
 import io.outboxcdc.operations.deploy.FailoverReview;
-import io.outboxcdc.pipeline.check.finding.Finding;
+import io.outboxcdc.pipeline.Problem;
 import io.outboxcdc.pipeline.model.Pipeline;
 import io.outboxcdc.pipeline.postgres.DatabaseAddress;
 import io.outboxcdc.service.HttpUrl;
@@ -40,7 +40,7 @@ public final class FailoverArguments {
         database.ifPresent(this::addresses);
     }
 
-    public List<Finding> findings(Optional<DatabaseAddress> database, Pipeline pipeline, List<Finding> known) {
+    public List<Problem> findings(Optional<DatabaseAddress> database, Pipeline pipeline, List<Problem> known) {
         return database.map(primary ->
                         new FailoverReview(primary, addresses(primary), patroniUrl()).findings(pipeline, known))
                 .orElse(List.of());

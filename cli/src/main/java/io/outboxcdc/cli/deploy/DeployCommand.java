@@ -10,8 +10,8 @@ import io.outboxcdc.operations.deploy.Deployment;
 import io.outboxcdc.operations.deploy.DeploymentRequest;
 import io.outboxcdc.operations.deploy.Rollout;
 import io.outboxcdc.pipeline.Poll;
+import io.outboxcdc.pipeline.Problem;
 import io.outboxcdc.pipeline.binding.ConnectorSearch;
-import io.outboxcdc.pipeline.check.finding.Finding;
 import io.outboxcdc.pipeline.connect.file.ConnectorFile;
 import io.outboxcdc.pipeline.model.Pipeline;
 import io.outboxcdc.pipeline.postgres.DatabaseAddress;
@@ -129,7 +129,7 @@ public final class DeployCommand extends PipelineCommand {
         return output.finish(dryRun ? "dry-run" : "deployed", 0);
     }
 
-    private List<Finding> furtherFindings(DeploymentRequest request, List<Finding> known) {
+    private List<Problem> furtherFindings(DeploymentRequest request, List<Problem> known) {
         return Stream.concat(
                         new AddressReview(connect.target(Set.of(), Map.of())).findings(request, known).stream(),
                         failover.findings(request.database(), Pipeline.of(request.settings()), known).stream())

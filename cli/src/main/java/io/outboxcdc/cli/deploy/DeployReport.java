@@ -5,8 +5,8 @@ import io.outboxcdc.cli.console.CommandOutput;
 import io.outboxcdc.operations.deploy.Deployment.Plan;
 import io.outboxcdc.operations.deploy.DeploymentRequest;
 import io.outboxcdc.operations.deploy.Rollout;
+import io.outboxcdc.pipeline.Problem;
 import io.outboxcdc.pipeline.check.finding.CommandHints;
-import io.outboxcdc.pipeline.check.finding.Finding;
 import io.outboxcdc.pipeline.model.Pipeline;
 
 import java.util.ArrayList;
@@ -40,9 +40,9 @@ record DeployReport(CommandOutput output, ConnectArgument connect, boolean lists
     }
 
     @Override
-    public void note(DeploymentRequest request, Finding finding) {
+    public void note(DeploymentRequest request, Problem finding) {
         output.add("findings", finding);
-        String label = finding.severity() == Finding.Level.WARNING ? "  warn  " : "  note  ";
+        String label = finding.level() == Problem.Level.WARNING ? "  warn  " : "  note  ";
         output.text().println(label + describe(request, finding));
     }
 
@@ -62,10 +62,10 @@ record DeployReport(CommandOutput output, ConnectArgument connect, boolean lists
     }
 
     @Override
-    public void refused(DeploymentRequest request, List<Finding> findings) {
+    public void refused(DeploymentRequest request, List<Problem> findings) {
         output.text().flush();
         output.err().println("outboxctl: connector " + request.name() + " is not deployed:");
-        for (Finding finding : findings) {
+        for (Problem finding : findings) {
             output.add("findings", finding);
             output.err().println("  " + describe(request, finding));
         }
@@ -85,7 +85,7 @@ record DeployReport(CommandOutput output, ConnectArgument connect, boolean lists
         return missing.isEmpty() ? "" : "not checked: " + String.join(", ", missing);
     }
 
-    private static String describe(DeploymentRequest request, Finding finding) {
+    private static String describe(DeploymentRequest request, Problem finding) {
         return CommandHints.ofConnector(request.name()).complete(finding.toString());
     }
 }

@@ -13,9 +13,9 @@ import io.outboxcdc.operations.deploy.Probe;
 import io.outboxcdc.operations.doctor.DoctorReport;
 import io.outboxcdc.operations.doctor.ReceiveBuffer;
 import io.outboxcdc.operations.doctor.TransactionSupport;
+import io.outboxcdc.pipeline.Problem;
 import io.outboxcdc.pipeline.binding.Access;
 import io.outboxcdc.pipeline.binding.ConnectorSearch;
-import io.outboxcdc.pipeline.check.finding.Finding;
 import io.outboxcdc.pipeline.kafka.KafkaClients;
 import org.apache.kafka.common.KafkaException;
 import org.jspecify.annotations.Nullable;
@@ -95,7 +95,7 @@ public final class DoctorCommand extends PipelineCommand {
             throw new UsageError("--exactly-once checks only the brokers. Omit --probe and --connector-config.");
         }
         Properties client = timeout.applyTo(kafka.client());
-        List<Finding> findings;
+        List<Problem> findings;
         try {
             findings = TransactionSupport.read(client).findings().stream()
                     .map(finding -> accepted.contains(finding.code()) ? finding.accepted() : finding)
@@ -123,7 +123,7 @@ public final class DoctorCommand extends PipelineCommand {
                         probe == null,
                         output::say)
                 : List.of(DoctorReport.ofFile(target));
-        List<Finding> findings = new ArrayList<>(target.applyAccepted(reports.stream()
+        List<Problem> findings = new ArrayList<>(target.applyAccepted(reports.stream()
                 .flatMap(each -> Stream.concat(
                         each.findings().stream(),
                         failover.findings(target.database(), each.pipeline(), each.findings()).stream()))
@@ -131,11 +131,11 @@ public final class DoctorCommand extends PipelineCommand {
                 .toList()));
         findings.addAll(target.applyAccepted(DoctorReport.unusedSlots(target, reports)));
         // Speed matters only for a pipeline that works, and an unavailable Kafka must not cost another timeout.
-        if (target.kafka().isPresent() && findings.stream().noneMatch(Finding::blocksDeployment)) {
+        if (target.kafka().isPresent() && findings.stream().noneMatch(Problem::blocksDeployment)) {
             ReceiveBuffer.check(target.kafka().get()).ifPresent(findings::add);
         }
         for (DoctorReport report : reports) {
-            if (probe != null && findings.stream().noneMatch(Finding::blocksDeployment)) {
+            if (probe != null && findings.stream().noneMatch(Problem::blocksDeployment)) {
                 new Probe(report.pipeline(), database.address(), kafka.client(), output::say, output::put)
                         .send(probe)
                         .ifPresent(findings::add);
@@ -149,19 +149,18 @@ public final class DoctorCommand extends PipelineCommand {
                 target.database().isPresent() && target.kafka().isPresent());
     }
 
-    private void report(List<Finding> findings) {
-        List<Finding> sorted = findings.stream()
-                .sorted(Comparator.comparing(Finding::severity))
-                .toList();
-        sorted.forEach(finding -> output.advise(finding.severity() + " " + finding));
+    private void report(List<Problem> findings) {
+        List<Problem> sorted =
+                findings.stream().sorted(Comparator.comparing(Problem::level)).toList();
+        sorted.forEach(finding -> output.advise(finding.level() + " " + finding));
         output.put("findings", sorted);
     }
 
     /** A finding with the code {@code undecided} means that a check had no result. */
-    private int verdict(List<Finding> findings, String undecided, boolean complete) {
-        long errors = findings.stream().filter(Finding::blocksDeployment).count();
+    private int verdict(List<Problem> findings, String undecided, boolean complete) {
+        long errors = findings.stream().filter(Problem::blocksDeployment).count();
         long warnings = findings.stream()
-                .filter(finding -> finding.severity() == Finding.Level.WARNING)
+                .filter(finding -> finding.level() == Problem.Level.WARNING)
                 .count();
         if (!complete) {
             output.say("Some checks were skipped. Give both --jdbc-url and --bootstrap-servers.");

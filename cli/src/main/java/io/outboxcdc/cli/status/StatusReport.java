@@ -10,9 +10,9 @@ import io.outboxcdc.health.verdict.HealthReport;
 import io.outboxcdc.health.verdict.Stage;
 import io.outboxcdc.health.verdict.StatusObserver;
 import io.outboxcdc.health.verdict.UnidentifiedPipeline;
+import io.outboxcdc.pipeline.Problem;
 import io.outboxcdc.pipeline.Reading;
 import io.outboxcdc.pipeline.Words;
-import io.outboxcdc.pipeline.check.finding.Finding;
 
 import java.time.Duration;
 import java.time.Instant;
@@ -88,7 +88,7 @@ final class StatusReport {
                 .distinct()
                 .forEach(lines::add);
         output.put("conditions", status.health().alerts());
-        List<Finding> warnings = status.warnings();
+        List<Problem> warnings = status.warnings();
         warnings.forEach(warning -> lines.add("  Warning    " + warning));
         output.put("warnings", warnings);
         output.put("stages", stages);

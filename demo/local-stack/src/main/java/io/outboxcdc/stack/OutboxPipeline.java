@@ -1,8 +1,8 @@
 package io.outboxcdc.stack;
 
+import io.outboxcdc.pipeline.Problem;
 import io.outboxcdc.pipeline.check.Checks;
 import io.outboxcdc.pipeline.check.Facts;
-import io.outboxcdc.pipeline.check.finding.Finding;
 import io.outboxcdc.pipeline.connect.ReportedState;
 import io.outboxcdc.pipeline.connect.TaskWait;
 import io.outboxcdc.pipeline.connect.file.ShippedConnector;
@@ -170,7 +170,7 @@ public final class OutboxPipeline implements AutoCloseable {
             if (applySql) {
                 SqlScripts.inFolder(home.resolve(SQL_FOLDER)).applyTo(connection);
             }
-            List<Finding> findings = obstacles(connection, connectorsRole, home);
+            List<Problem> findings = obstacles(connection, connectorsRole, home);
             if (!findings.isEmpty()) {
                 throw new StackException(describe(place, findings));
             }
@@ -185,19 +185,19 @@ public final class OutboxPipeline implements AutoCloseable {
     }
 
     /** The findings for which {@code outboxctl deploy} would refuse the connector on this database. */
-    private static List<Finding> obstacles(Connection connection, String connectorsRole, Path home)
+    private static List<Problem> obstacles(Connection connection, String connectorsRole, Path home)
             throws SQLException {
         Map<String, String> settings = configuration(home);
         settings.put("database.user", connectorsRole);
         Pipeline pipeline = Pipeline.of(settings);
         Catalog catalog = new CatalogReader(connection).read(pipeline, TableName.OUTBOX);
         return Checks.run(pipeline, Facts.none(CONNECTOR).with(catalog)).stream()
-                .filter(Finding::blocksDeployment)
+                .filter(Problem::blocksDeployment)
                 .toList();
     }
 
-    private static String describe(String place, List<Finding> findings) {
-        if (findings.stream().map(Finding::code).toList().containsAll(NOTHING_APPLIED)) {
+    private static String describe(String place, List<Problem> findings) {
+        if (findings.stream().map(Problem::code).toList().containsAll(NOTHING_APPLIED)) {
             return "The database " + place
                     + " has no table public.outbox, no publication and no slot 'outbox'. Apply the scripts as described in"
                     + " sql/README.md, or pass --apply-sql.";

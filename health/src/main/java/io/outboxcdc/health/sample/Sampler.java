@@ -10,11 +10,11 @@ import io.outboxcdc.health.state.ServerFacts;
 import io.outboxcdc.health.state.SlotFacts.Walsender;
 import io.outboxcdc.health.state.Thresholds;
 import io.outboxcdc.health.state.TimeSeries;
+import io.outboxcdc.pipeline.Problem;
 import io.outboxcdc.pipeline.Reading;
 import io.outboxcdc.pipeline.binding.Misdirection;
 import io.outboxcdc.pipeline.check.Checks;
 import io.outboxcdc.pipeline.check.Facts;
-import io.outboxcdc.pipeline.check.finding.Finding;
 import io.outboxcdc.pipeline.connect.reader.ConnectorFacts;
 import io.outboxcdc.pipeline.connect.reader.SlotPosition;
 import io.outboxcdc.pipeline.connect.reader.SlotPosition.Outlook;
@@ -258,9 +258,9 @@ public final class Sampler {
     }
 
     /** The findings about a slot's connector, brokers and tables. */
-    public List<Finding> findings(Observation sample) {
+    public List<Problem> findings(Observation sample) {
         ExpectedSlot slot = sample.expected();
-        List<Finding> findings = new ArrayList<>();
+        List<Problem> findings = new ArrayList<>();
         identity.ownConnector(slot)
                 .ifPresent(found -> findings.addAll(Checks.run(found.pipelineOf(slot), clusterFacts(slot))));
         sample.server().value().ifPresent(server -> findings.addAll(server.tableFindings(slot.slot())));
@@ -281,7 +281,7 @@ public final class Sampler {
         slots.forEach(slot -> facts.put(slot.expected().slot(), clusterFacts(slot.expected())));
         List<String> findings = new ArrayList<>(Preflight.of(server, facts, protectedDatabases.contains(database)));
         samples.forEach(sample -> Preflight.ofWatch(sample).ifPresent(findings::add));
-        samples.forEach(sample -> sample.divergence().ifPresent(found -> findings.add(found.object() + ": " + found)));
+        samples.forEach(sample -> sample.divergence().ifPresent(found -> findings.add(found.subject() + ": " + found)));
         return findings;
     }
 }

@@ -1,10 +1,10 @@
 package io.outboxcdc.health.state;
 
+import io.outboxcdc.pipeline.Problem;
 import io.outboxcdc.pipeline.Reading;
 import io.outboxcdc.pipeline.binding.Misdirection;
 import io.outboxcdc.pipeline.check.Checks;
 import io.outboxcdc.pipeline.check.Facts;
-import io.outboxcdc.pipeline.check.finding.Finding;
 import io.outboxcdc.pipeline.connect.ReportedState;
 import io.outboxcdc.pipeline.connect.RunState;
 import io.outboxcdc.pipeline.connect.TaskFailure;
@@ -309,7 +309,7 @@ public record Observation(
         return publication().stream()
                 .flatMap(facts -> Checks.run(facts.pipeline(), Facts.none("").with(facts.catalog())).stream())
                 .filter(finding -> finding.code().equals(Checks.CUTOVER_PENDING) && finding.blocksDeployment())
-                .map(Finding::toString)
+                .map(Problem::toString)
                 .findFirst();
     }
 
@@ -336,7 +336,7 @@ public record Observation(
     }
 
     /** The warning that Kafka may have events that the database lost. */
-    public Optional<Finding> divergence() {
+    public Optional<Problem> divergence() {
         return connectorFacts()
                 .flatMap(facts -> facts.divergence().map(found -> found.finding(facts.name())))
                 .filter(finding -> !expected.accepted().contains(finding.code()));

@@ -1,6 +1,6 @@
 package io.outboxcdc.health.state;
 
-import io.outboxcdc.pipeline.check.finding.Finding;
+import io.outboxcdc.pipeline.Problem;
 
 import java.util.List;
 import java.util.Optional;
@@ -22,7 +22,7 @@ public record OutboxFacts(
         OptionalDouble aheadSeconds,
         double makeAheadSeconds,
         Optional<InsertCount> inserts,
-        List<Finding> findings,
+        List<Problem> findings,
         boolean serverOffsets) {
 
     /** {@code bounds} is the output of {@code pg_get_expr}. */

@@ -1,10 +1,10 @@
 package io.outboxcdc.health.state;
 
+import io.outboxcdc.pipeline.Problem;
 import io.outboxcdc.pipeline.Reading;
 import io.outboxcdc.pipeline.Words;
 import io.outboxcdc.pipeline.check.Checks;
 import io.outboxcdc.pipeline.check.Facts;
-import io.outboxcdc.pipeline.check.finding.Finding;
 import io.outboxcdc.pipeline.model.ExpectedSlot;
 
 import java.util.ArrayList;
@@ -36,8 +36,8 @@ public final class Preflight {
      * @param dropsSlots whether the monitor would drop the outboxes' slots before they fill the disk
      */
     public static List<String> of(ServerFacts server, Map<String, Facts> clusterFacts, boolean dropsSlots) {
-        List<Finding> general = Checks.run(server.settings());
-        List<Finding> findings = new ArrayList<>(general);
+        List<Problem> general = Checks.run(server.settings());
+        List<Problem> findings = new ArrayList<>(general);
         findings.removeIf(
                 finding -> server.publications().isEmpty() && finding.code().equals("WAL_LEVEL_NOT_LOGICAL"));
         if (!server.publications().isEmpty()) {
@@ -46,8 +46,8 @@ public final class Preflight {
         WalAllowance.room(server).ifPresent(room -> adviseForDisk(server, room, findings));
         server.publications().forEach((slot, found) -> {
             Facts facts = clusterFacts.getOrDefault(slot, Facts.none(slot));
-            Predicate<Finding> accepted = finding -> found.accepted().contains(finding.code());
-            findings.removeIf(accepted.and(finding -> finding.object().equals("server")));
+            Predicate<Problem> accepted = finding -> found.accepted().contains(finding.code());
+            findings.removeIf(accepted.and(finding -> finding.subject().equals("server")));
             Checks.run(found.pipeline(), facts.with(found.catalog())).stream()
                     .filter(accepted.or(general::contains).negate())
                     .forEach(findings::add);
@@ -60,10 +60,9 @@ public final class Preflight {
         }
 
         return findings.stream()
-                .filter(finding ->
-                        finding.severity() == Finding.Level.ERROR || finding.severity() == Finding.Level.WARNING)
+                .filter(finding -> finding.level() == Problem.Level.ERROR || finding.level() == Problem.Level.WARNING)
                 .filter(finding -> !STATES.contains(finding.code()))
-                .map(finding -> finding.object() + ": " + finding)
+                .map(finding -> finding.subject() + ": " + finding)
                 .distinct()
                 .toList();
     }
@@ -97,12 +96,12 @@ public final class Preflight {
     }
 
     /** Only the monitor knows the WAL volume's size, so it can replace the general advice with a number. */
-    private static void adviseForDisk(ServerFacts server, long room, List<Finding> findings) {
+    private static void adviseForDisk(ServerFacts server, long room, List<Problem> findings) {
         long maxWalBytes = server.settings().maxWalBytes();
         if (maxWalBytes > WalAllowance.largest(room)) {
             String problem =
                     "max_wal_size is " + Words.bytes(maxWalBytes) + ", and the disk has room for " + Words.bytes(room);
-            findings.add(Finding.warning("max_wal_size", "server", problem, "Lower it, or enlarge the disk."));
+            findings.add(Problem.warning("max_wal_size", "server", problem, "Lower it, or enlarge the disk."));
         }
         String key = WAL_LIMIT;
         OptionalLong limit = server.settings().maxSlotWalKeepBytes();
@@ -115,7 +114,7 @@ public final class Preflight {
                     : "Enlarge the disk or lower max_wal_size, then set a limit.";
             findings.removeIf(finding -> finding.code().equals(key));
             findings.add(
-                    Finding.warning(key, "server", key + " is " + value + ", more than is safe on this disk", fix));
+                    Problem.warning(key, "server", key + " is " + value + ", more than is safe on this disk", fix));
         }
     }
 }

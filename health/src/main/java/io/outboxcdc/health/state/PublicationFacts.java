@@ -1,9 +1,9 @@
 package io.outboxcdc.health.state;
 
+import io.outboxcdc.pipeline.Problem;
 import io.outboxcdc.pipeline.check.Checks;
 import io.outboxcdc.pipeline.check.Facts;
 import io.outboxcdc.pipeline.check.finding.ExclusionSteps;
-import io.outboxcdc.pipeline.check.finding.Finding;
 import io.outboxcdc.pipeline.model.ExpectedSlot;
 import io.outboxcdc.pipeline.model.Pipeline;
 import io.outboxcdc.pipeline.postgres.catalog.Catalog;
@@ -49,7 +49,7 @@ public record PublicationFacts(
     public Optional<String> problem() {
         return critical()
                 .limit(SHOWN)
-                .map(finding -> "[" + finding.code() + "] " + finding.problem())
+                .map(finding -> "[" + finding.code() + "] " + finding.cause())
                 .reduce((one, other) -> one + "; " + other);
     }
 
@@ -75,7 +75,7 @@ public record PublicationFacts(
 
     /** The existing outboxes whose rows are being skipped. */
     List<TableName> excludedTables() {
-        List<String> objects = critical().map(Finding::object).toList();
+        List<String> objects = critical().map(Problem::subject).toList();
         return catalog.tables().stream()
                 .map(CatalogTable::id)
                 .filter(table -> objects.stream()
@@ -85,11 +85,11 @@ public record PublicationFacts(
 
     /** All that excludes rows, whether or not it is accepted. */
     String exclusions() {
-        return criticalOrAccepted().map(Finding::problem).collect(Collectors.joining("; "));
+        return criticalOrAccepted().map(Problem::cause).collect(Collectors.joining("; "));
     }
 
     String remedy() {
-        List<Finding> findings = critical().limit(SHOWN).toList();
+        List<Problem> findings = critical().limit(SHOWN).toList();
         if (catalog.tables().isEmpty()) {
             return fixes();
         }
@@ -99,16 +99,16 @@ public record PublicationFacts(
     }
 
     String fixes() {
-        return critical().limit(SHOWN).map(Finding::fix).distinct().collect(Collectors.joining(" "));
+        return critical().limit(SHOWN).map(Problem::fix).distinct().collect(Collectors.joining(" "));
     }
 
-    private Stream<Finding> critical() {
+    private Stream<Problem> critical() {
         return criticalOrAccepted()
                 .filter(finding -> !(finding.code().equals(ROW_FILTER) && accepted.contains(ROW_FILTER)));
     }
 
-    private Stream<Finding> criticalOrAccepted() {
+    private Stream<Problem> criticalOrAccepted() {
         return Checks.run(pipeline, Facts.none("").with(catalog)).stream()
-                .filter(finding -> finding.severity() == Finding.Level.CRITICAL);
+                .filter(finding -> finding.level() == Problem.Level.CRITICAL);
     }
 }

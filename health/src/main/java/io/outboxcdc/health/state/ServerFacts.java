@@ -1,8 +1,8 @@
 package io.outboxcdc.health.state;
 
+import io.outboxcdc.pipeline.Problem;
 import io.outboxcdc.pipeline.Reading;
 import io.outboxcdc.pipeline.Words;
-import io.outboxcdc.pipeline.check.finding.Finding;
 import io.outboxcdc.pipeline.model.ExpectedSlot;
 import io.outboxcdc.pipeline.postgres.catalog.ServerSettings;
 import io.outboxcdc.pipeline.postgres.slot.SlotHarms;
@@ -182,7 +182,7 @@ public record ServerFacts(
         return Math.min(1, room / wal.diskTotal().getAsLong());
     }
 
-    public List<Finding> tableFindings(String slot) {
+    public List<Problem> tableFindings(String slot) {
         return Optional.ofNullable(outboxes.get(slot))
                 .map(OutboxFacts::findings)
                 .orElse(List.of());

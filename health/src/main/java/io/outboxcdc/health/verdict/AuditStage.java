@@ -1,8 +1,8 @@
 package io.outboxcdc.health.verdict;
 
 import io.outboxcdc.health.state.Observation;
+import io.outboxcdc.pipeline.Problem;
 import io.outboxcdc.pipeline.Words;
-import io.outboxcdc.pipeline.check.finding.Finding;
 import io.outboxcdc.pipeline.model.ExpectedSlot;
 import io.outboxcdc.pipeline.model.Shard;
 import io.outboxcdc.pipeline.postgres.table.AuditAdvice;
@@ -59,7 +59,7 @@ public final class AuditStage {
         String reason = reason(audit, progress).map("; "::concat).orElse("");
         String kept = (audit.isStalled() ? "; retention keeps later rows" : "")
                 + AuditAdvice.unverified(audit, Shard.of(slot.slot()), connector(slot))
-                        .map(rows -> "; " + rows.problem() + ". " + rows.fix())
+                        .map(rows -> "; " + rows.cause() + ". " + rows.fix())
                         .orElse("");
         boolean advancing = progress.ageSeconds() < AuditFacts.STALE_SECONDS && !audit.isBlocked();
         return new Stage(
@@ -87,12 +87,12 @@ public final class AuditStage {
     }
 
     private static String missing(AuditFacts audit, ExpectedSlot slot) {
-        Finding finding = loss(audit, slot);
-        return finding.problem() + ". " + finding.fix();
+        Problem finding = loss(audit, slot);
+        return finding.cause() + ". " + finding.fix();
     }
 
     /** Names the missing events. Its fix is the repair, and how to accept their loss. */
-    public static Finding loss(AuditFacts audit, ExpectedSlot slot) {
+    public static Problem loss(AuditFacts audit, ExpectedSlot slot) {
         return AuditAdvice.missing(audit, Shard.of(slot.slot()), connector(slot));
     }
 

@@ -14,9 +14,9 @@ import io.outboxcdc.health.state.Observation;
 import io.outboxcdc.health.state.OutboxFacts;
 import io.outboxcdc.health.state.SlotState;
 import io.outboxcdc.health.state.Thresholds;
+import io.outboxcdc.pipeline.Problem;
 import io.outboxcdc.pipeline.Reading;
 import io.outboxcdc.pipeline.binding.Misdirection;
-import io.outboxcdc.pipeline.check.finding.Finding;
 import io.outboxcdc.pipeline.connect.reader.ConnectReader;
 import io.outboxcdc.pipeline.connect.reader.ConnectorFacts;
 import io.outboxcdc.pipeline.kafka.KafkaClients;
@@ -72,7 +72,7 @@ public final class StatusObserver implements AutoCloseable {
             List<SlotStatus> slots,
             Backlog backlog,
             Optional<Double> rate,
-            List<Finding> warnings,
+            List<Problem> warnings,
             List<String> notices) {
 
         public SlotStatus worstShard() {
@@ -194,16 +194,16 @@ public final class StatusObserver implements AutoCloseable {
         sources.close();
     }
 
-    private List<Finding> warnings(HealthSample healthSample) {
-        Stream<Finding> own = healthSample.slots().stream()
+    private List<Problem> warnings(HealthSample healthSample) {
+        Stream<Problem> own = healthSample.slots().stream()
                 .flatMap(slot -> sampler.findings(slot.observation()).stream())
-                .filter(finding -> finding.severity() != Finding.Level.INFO && WARNINGS.contains(finding.code()))
+                .filter(finding -> finding.level() != Problem.Level.INFO && WARNINGS.contains(finding.code()))
                 .distinct();
         List<String> slots = healthSample.slots().stream()
                 .map(slot -> slot.expected().slot())
                 .toList();
         boolean readable = healthSample.databases().get(0).reading().value().isPresent();
-        List<Finding> unused = readable ? InactiveSlots.findings(address, slots, InactiveSlot::retainsWal) : List.of();
+        List<Problem> unused = readable ? InactiveSlots.findings(address, slots, InactiveSlot::retainsWal) : List.of();
         return Stream.concat(own, unused.stream()).toList();
     }
 

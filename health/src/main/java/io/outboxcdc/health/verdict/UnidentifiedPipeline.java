@@ -1,7 +1,7 @@
 package io.outboxcdc.health.verdict;
 
+import io.outboxcdc.pipeline.Problem;
 import io.outboxcdc.pipeline.binding.ConnectorSearch;
-import io.outboxcdc.pipeline.check.finding.Finding;
 import io.outboxcdc.pipeline.model.SlotNames;
 import io.outboxcdc.pipeline.postgres.Sql;
 import io.outboxcdc.pipeline.postgres.SqlErrors;
@@ -23,9 +23,9 @@ public final class UnidentifiedPipeline extends RuntimeException {
     private static final long serialVersionUID = 1;
 
     private final transient List<Stage> stages;
-    private final transient List<Finding> warnings;
+    private final transient List<Problem> warnings;
 
-    private UnidentifiedPipeline(String connector, List<Stage> stages, List<Finding> warnings) {
+    private UnidentifiedPipeline(String connector, List<Stage> stages, List<Problem> warnings) {
         super("Cannot read the slot and publication of connector " + connector
                 + ". Check Kafka Connect and --connect-url. Meanwhile, slot-monitor --once shows every slot.");
         this.stages = stages;
@@ -35,7 +35,7 @@ public final class UnidentifiedPipeline extends RuntimeException {
     /** Throws unless the database has a pipeline with the names that the request would assume. */
     static void requireEvidence(StatusRequest request, String connectFailure) {
         Stage database;
-        List<Finding> warnings = List.of();
+        List<Problem> warnings = List.of();
         try (Connection connection = request.database().connect(Map.of("loginTimeout", "3", "socketTimeout", "3"))) {
             if (hasEvidence(connection, request)) {
                 return;
@@ -61,7 +61,7 @@ public final class UnidentifiedPipeline extends RuntimeException {
         return stages;
     }
 
-    public List<Finding> warnings() {
+    public List<Problem> warnings() {
         return warnings;
     }
 

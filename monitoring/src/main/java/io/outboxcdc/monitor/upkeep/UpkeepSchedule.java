@@ -6,7 +6,7 @@ import io.outboxcdc.client.upkeep.UpkeepStep;
 import io.outboxcdc.health.metric.MaintenanceCounts;
 import io.outboxcdc.monitor.config.Configuration;
 import io.outboxcdc.monitor.config.Configuration.UpkeepTarget;
-import io.outboxcdc.pipeline.check.finding.Finding;
+import io.outboxcdc.pipeline.Problem;
 import io.outboxcdc.pipeline.postgres.Sql;
 import io.outboxcdc.pipeline.postgres.table.RetentionCheck;
 import io.outboxcdc.service.Daemons;
@@ -147,10 +147,10 @@ public final class UpkeepSchedule implements AutoCloseable {
                 }
             }
             // This counts as a failure, because nothing else would alert while the outbox grows.
-            Optional<Finding> unaudited = new RetentionCheck(connection, table).missingAudit();
+            Optional<Problem> unaudited = new RetentionCheck(connection, table).missingAudit();
             if (unaudited.isPresent()) {
                 throw new SQLException(
-                        unaudited.get().problem() + ". " + unaudited.get().fix());
+                        unaudited.get().cause() + ". " + unaudited.get().fix());
             }
         }
     }

@@ -2,9 +2,9 @@ package io.outboxcdc.operations.deploy;
 
 import io.outboxcdc.delivery.table.OutboxTables;
 import io.outboxcdc.delivery.verify.AddressCheck;
+import io.outboxcdc.pipeline.Problem;
 import io.outboxcdc.pipeline.binding.Misdirection;
 import io.outboxcdc.pipeline.check.Checks;
-import io.outboxcdc.pipeline.check.finding.Finding;
 import io.outboxcdc.pipeline.connect.ConnectClient;
 import io.outboxcdc.pipeline.connect.ReportedState;
 import io.outboxcdc.pipeline.connect.reader.ConnectTarget;
@@ -21,7 +21,7 @@ public record AddressReview(ConnectTarget cluster) {
     private static final Set<String> COVERING =
             Set.of(Checks.NAME_TAKEN, Checks.OTHER_DATABASE, "DATABASE", "KAFKA_CONNECT");
 
-    public List<Finding> findings(DeploymentRequest request, List<Finding> known) {
+    public List<Problem> findings(DeploymentRequest request, List<Problem> known) {
         boolean covered = request.accepted().contains(Checks.NAME_TAKEN)
                 || known.stream().anyMatch(finding -> finding.blocksDeployment() && COVERING.contains(finding.code()));
         if (request.database().isEmpty() || covered) {
@@ -39,14 +39,14 @@ public record AddressReview(ConnectTarget cluster) {
                 .or(() -> check.ofConnector(cluster, name, request.settings()));
 
         Pipeline pipeline = Pipeline.of(request.settings());
-        Optional<Finding> kafka = request.kafka()
+        Optional<Problem> kafka = request.kafka()
                 .filter(any ->
                         known.stream().noneMatch(finding -> finding.code().equals("KAFKA")))
                 .flatMap(brokers -> check.ofKafka(
                         OutboxTables.of(Optional.of(pipeline)),
                         pipeline.slot().stream().toList(),
                         brokers))
-                .map(wrong -> Finding.warning("KAFKA", "brokers", wrong.problem(), wrong.fix()));
+                .map(wrong -> Problem.warning("KAFKA", "brokers", wrong.problem(), wrong.fix()));
         return Stream.concat(connector.map(Misdirection::finding).stream(), kafka.stream())
                 .toList();
     }

@@ -1,7 +1,7 @@
 package io.outboxcdc.operations.deploy;
 
 import com.fasterxml.jackson.databind.JsonNode;
-import io.outboxcdc.pipeline.check.finding.Finding;
+import io.outboxcdc.pipeline.Problem;
 import io.outboxcdc.pipeline.model.ConnectorSettings;
 
 import java.util.ArrayList;
@@ -15,20 +15,20 @@ final class BinlogGuardReview {
     private BinlogGuardReview() {}
 
     /** Adapts the findings about a binlog connector to the worker's {@code /connector-plugins}. */
-    static List<Finding> adapt(List<Finding> findings, ConnectorSettings settings, JsonNode plugins) {
+    static List<Problem> adapt(List<Problem> findings, ConnectorSettings settings, JsonNode plugins) {
         PluginVersions versions = PluginVersions.of(plugins, settings.plugin("connector.class"));
         if (!versions.areBefore(3, 3)) {
             return findings;
         }
         String problem = "BinlogReconnectGuard cannot run on the worker's Debezium " + versions;
-        List<Finding> adapted = new ArrayList<>(findings);
+        List<Problem> adapted = new ArrayList<>(findings);
         adapted.replaceAll(found -> found.code().equals("converters")
                 ? found.withFix(UPGRADE + ", then add the guard: " + problem + ".")
                 : found);
         if (settings.list("converters").stream()
                 .anyMatch(alias -> settings.plugin(alias + ".type").equals("BinlogReconnectGuard"))) {
             adapted.add(
-                    Finding.error(
+                    Problem.error(
                             "DEBEZIUM_VERSION",
                             "worker",
                             problem,

@@ -1,7 +1,7 @@
 package io.outboxcdc.operations.deploy;
 
 import com.fasterxml.jackson.databind.JsonNode;
-import io.outboxcdc.pipeline.check.finding.Finding;
+import io.outboxcdc.pipeline.Problem;
 import io.outboxcdc.pipeline.connect.reader.ConnectorOffsets;
 import io.outboxcdc.pipeline.model.Pipeline;
 import io.outboxcdc.sql.internal.task.OffsetKey;
@@ -18,13 +18,13 @@ import static io.outboxcdc.sql.internal.task.ConnectorDefaults.PREFIXES;
 record ClassSwitchReview(Pipeline running, Pipeline next) {
 
     /** {@code plugins} is the worker's {@code /connector-plugins}. Only a switch reads the connector's offsets. */
-    List<Finding> findings(JsonNode plugins, Supplier<JsonNode> offsets) {
+    List<Problem> findings(JsonNode plugins, Supplier<JsonNode> offsets) {
         if (running.usesOutboxConnector() || !next.usesOutboxConnector()) {
             return List.of();
         }
         PluginVersions debezium = PluginVersions.of(plugins, "PostgresConnector");
         if (debezium.areBefore(3, 2)) {
-            return List.of(Finding.error(
+            return List.of(Problem.error(
                     "DEBEZIUM_VERSION",
                     "worker",
                     "OutboxConnector cannot start on the worker's Debezium " + debezium
@@ -32,10 +32,10 @@ record ClassSwitchReview(Pipeline running, Pipeline next) {
                     "Upgrade to Debezium 3.2 or later, or switch only the router:"
                             + " docs/how-to/switch-from-the-stock-router.md#keep-debeziums-connector-class"));
         }
-        List<Finding> findings = new ArrayList<>();
+        List<Problem> findings = new ArrayList<>();
         if (running.differsFrom(next, PREFIXES)
                 && next.settings().list(PREFIXES).contains(NO_MESSAGES)) {
-            findings.add(Finding.warning(
+            findings.add(Problem.warning(
                     PREFIXES,
                     "connector.class",
                     "Debezium's class publishes logical messages, but OutboxConnector will drop them",
@@ -43,7 +43,7 @@ record ClassSwitchReview(Pipeline running, Pipeline next) {
         }
         // An idle connector keeps the offset of the version that it was upgraded from.
         if (debezium.areBefore(3, 7) || lacksRowCount(new ConnectorOffsets(offsets.get()))) {
-            findings.add(Finding.warning(
+            findings.add(Problem.warning(
                     "SWITCH_DUPLICATES",
                     "connector.class",
                     "an offset from Debezium before 3.7 does not count the rows at its position: the switch can duplicate the last event,"

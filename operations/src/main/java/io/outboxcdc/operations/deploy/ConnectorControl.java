@@ -4,8 +4,8 @@ import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.PropertyNamingStrategies;
 import com.fasterxml.jackson.databind.annotation.JsonNaming;
 import io.outboxcdc.pipeline.Poll;
+import io.outboxcdc.pipeline.Problem;
 import io.outboxcdc.pipeline.check.finding.CommandHints;
-import io.outboxcdc.pipeline.check.finding.Finding;
 import io.outboxcdc.pipeline.connect.ConnectClient;
 import io.outboxcdc.pipeline.connect.ReportedState;
 import io.outboxcdc.pipeline.connect.RunState;
@@ -130,7 +130,7 @@ public record ConnectorControl(
                 + " does not check that its slot continues at its offset. Pass --jdbc-url, so that this command can."));
         DeploymentRequest request =
                 new DeploymentRequest(name, settings, Optional.of(address), Optional.empty(), Set.of());
-        for (Finding finding : new Deployment(connect, readers.apply(name), request).checkOffset()) {
+        for (Problem finding : new Deployment(connect, readers.apply(name), request).checkOffset()) {
             if (finding.blocksDeployment()) {
                 throw new OperationException(
                         CommandHints.ofConnector(name).complete("Connector " + name + " is unchanged: " + finding));

@@ -5,7 +5,7 @@ import io.outboxcdc.operations.recovery.ReplayOrder;
 import io.outboxcdc.operations.slot.LossEstimator;
 import io.outboxcdc.operations.slot.SlotContext;
 import io.outboxcdc.operations.slot.SlotDatabase;
-import io.outboxcdc.pipeline.check.finding.Finding;
+import io.outboxcdc.pipeline.Problem;
 import io.outboxcdc.pipeline.connect.reader.ConnectorFacts;
 import io.outboxcdc.pipeline.model.Pipeline;
 import io.outboxcdc.pipeline.operation.OperationException;
@@ -44,7 +44,7 @@ final class DatabaseReview {
     }
 
     /** Empty when the database cannot be read, which adds a finding. */
-    Optional<Catalog> catalog(List<ConnectorFacts> connectors, List<Finding> findings) {
+    Optional<Catalog> catalog(List<ConnectorFacts> connectors, List<Problem> findings) {
         try (Connection connection = database.connect()) {
             Catalog catalog = new CatalogReader(connection).read(Pipeline.of(settings));
             findings.addAll(RowSecurityReview.findings(connection, catalog));
@@ -70,7 +70,7 @@ final class DatabaseReview {
         }
     }
 
-    List<Finding> replayOrder(boolean newConnector) {
+    List<Problem> replayOrder(boolean newConnector) {
         try (Connection connection = database.connect()) {
             return new ReplayOrder(connection, OutboxTables.of(Optional.of(Pipeline.of(settings))))
                     .findings(newConnector);
@@ -86,7 +86,7 @@ final class DatabaseReview {
      * Checks the stored offset against the slot. {@code connector} reads the deployed connector and its offset, and is called
      * after the slot has been read.
      */
-    List<Finding> offset(Supplier<Optional<ConnectorFacts>> connector) {
+    List<Problem> offset(Supplier<Optional<ConnectorFacts>> connector) {
         try (Connection connection = database.connect()) {
             SlotDatabase slots = slotDatabase(connection);
             Optional<ReplicationSlot> found = slots.read(Optional.empty()).slot();
@@ -94,7 +94,7 @@ final class DatabaseReview {
             SlotContext context = new SlotContext(slots.read(reader).server(), found, reader);
             Pipeline pipeline = Pipeline.of(settings);
             int timeline = timeline(connection);
-            List<Finding> offset = OffsetReview.problems(pipeline, context, timeline);
+            List<Problem> offset = OffsetReview.problems(pipeline, context, timeline);
             return offset.isEmpty() && !context.offsetCheck(pipeline, timeline).isForked()
                     ? passed(connection, context)
                     : offset;
@@ -122,15 +122,15 @@ final class DatabaseReview {
         }
     }
 
-    private Finding unreadable(SQLException e) {
+    private Problem unreadable(SQLException e) {
         String problem = "cannot read PostgreSQL at " + database + ": " + e.getMessage();
         String fix = SqlErrors.lacksPrivilege(e)
                 ? "Connect as the outbox's owner, or as a member of its monitor role (by default outbox_monitor)."
                 : "Correct --jdbc-url, or omit it to skip the database checks.";
-        return Finding.error("DATABASE", "server", problem, fix);
+        return Problem.error("DATABASE", "server", problem, fix);
     }
 
-    private List<Finding> passed(Connection connection, SlotContext context) throws SQLException {
+    private List<Problem> passed(Connection connection, SlotContext context) throws SQLException {
         Optional<ConnectorOffset> stored = context.connector().flatMap(ConnectorFacts::knownOffset);
         Optional<Lsn> position = stored.flatMap(ConnectorOffset::farthest);
         Optional<Instant> time = stored.flatMap(ConnectorOffset::time);

@@ -1,6 +1,6 @@
 package io.outboxcdc.operations.deploy;
 
-import io.outboxcdc.pipeline.check.finding.Finding;
+import io.outboxcdc.pipeline.Problem;
 import io.outboxcdc.pipeline.connect.ConnectClient;
 import io.outboxcdc.pipeline.connect.TaskWait;
 import io.outboxcdc.pipeline.connect.offset.Cadence;
@@ -57,7 +57,7 @@ final class DeliveryCheck {
     }
 
     /** Waits for the position to advance. Returns no finding if it does, and an error if heartbeats should have advanced it. */
-    List<Finding> await(Consumer<String> status) {
+    List<Problem> await(Consumer<String> status) {
         // Watch the position instead of the walsender's process id, so that a task that keeps reconnecting does not
         // look like progress.
         Supplier<Optional<?>> offset =
@@ -75,13 +75,13 @@ final class DeliveryCheck {
             return List.of();
         }
         String problem = connector + " is RUNNING, but its position has not advanced in " + limit.toSeconds() + " s";
-        Finding stall = expected
-                ? Finding.error(
+        Problem stall = expected
+                ? Problem.error(
                         "DELIVERY_STALLED",
                         connector,
                         problem,
                         "Check the worker's log, " + suspects() + "the brokers and the topics.")
-                : Finding.warning(
+                : Problem.warning(
                         "DELIVERY_NOT_SEEN",
                         connector,
                         problem + ", which is normal with a long offset.flush.interval.ms, and for an idle "

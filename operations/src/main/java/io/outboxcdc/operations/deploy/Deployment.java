@@ -4,10 +4,10 @@ import com.fasterxml.jackson.databind.JsonNode;
 import io.outboxcdc.delivery.audit.RoutingChange;
 import io.outboxcdc.operations.recovery.SlotConnector;
 import io.outboxcdc.operations.schema.SchemaCheck;
+import io.outboxcdc.pipeline.Problem;
 import io.outboxcdc.pipeline.Reading;
 import io.outboxcdc.pipeline.check.Checks;
 import io.outboxcdc.pipeline.check.Facts;
-import io.outboxcdc.pipeline.check.finding.Finding;
 import io.outboxcdc.pipeline.connect.ConfigCheck;
 import io.outboxcdc.pipeline.connect.ConnectClient;
 import io.outboxcdc.pipeline.connect.ConnectRestException;
@@ -51,7 +51,7 @@ public record Deployment(ConnectClient connect, ConnectReader connectReader, Dep
      * @param changes one line per changed setting, with secrets masked
      */
     public record Plan(
-            boolean complete, Optional<ConnectorFacts> existing, List<Finding> problems, List<String> changes) {
+            boolean complete, Optional<ConnectorFacts> existing, List<Problem> problems, List<String> changes) {
 
         /** Whether an earlier deployment may have died after creating the connector in the stopped state. */
         public boolean mayBeHalfDeployed() {
@@ -62,12 +62,12 @@ public record Deployment(ConnectClient connect, ConnectReader connectReader, Dep
     }
 
     /** Checks the configuration without a worker. */
-    public static List<Finding> checkOffline(DeploymentRequest request) {
-        Optional<Finding> unnamed = NameReview.finding(request.settings(), Optional.empty());
+    public static List<Problem> checkOffline(DeploymentRequest request) {
+        Optional<Problem> unnamed = NameReview.finding(request.settings(), Optional.empty());
         if (unnamed.isPresent()) {
             return List.of(unnamed.get());
         }
-        List<Finding> problems = new ArrayList<>(ofSettings(request));
+        List<Problem> problems = new ArrayList<>(ofSettings(request));
         problems.addAll(WorkerReview.problems(
                 request.settings(), new ConfigCheck(KnownSettings.of(request.settings()), Map.of())));
         problems.addAll(RouterReview.problems(request.settings()));
@@ -75,18 +75,18 @@ public record Deployment(ConnectClient connect, ConnectReader connectReader, Dep
         return request.applyAccepted(problems);
     }
 
-    private static List<Finding> ofSettings(DeploymentRequest request) {
+    private static List<Problem> ofSettings(DeploymentRequest request) {
         return Checks.run(Pipeline.of(request.settings()), Facts.none(request.name()));
     }
 
     /** Runs all checks and changes nothing. */
     public Plan plan() throws InterruptedException {
-        Optional<Finding> misnamed = NameReview.finding(request.settings(), request.database())
+        Optional<Problem> misnamed = NameReview.finding(request.settings(), request.database())
                 .filter(found -> !request.accepted().contains(found.code()));
         if (misnamed.isPresent()) {
             return new Plan(false, Optional.empty(), List.of(misnamed.get()), List.of());
         }
-        List<Finding> problems = new ArrayList<>();
+        List<Problem> problems = new ArrayList<>();
         ConfigCheck check;
         try {
             // The checks below report the unsafe settings, for any connector class.
@@ -94,7 +94,7 @@ public record Deployment(ConnectClient connect, ConnectReader connectReader, Dep
                     request.settings(), request.settings().keySet());
             check = ConfigCheck.of(connect.validate(name(), settings));
         } catch (ConnectRestException e) {
-            problems.add(Finding.error(
+            problems.add(Problem.error(
                     "KAFKA_CONNECT",
                     "worker",
                     "the worker cannot check the settings: " + e.getMessage(),
@@ -116,7 +116,7 @@ public record Deployment(ConnectClient connect, ConnectReader connectReader, Dep
                 meant, List.copyOf(all.values()), () -> connectReader.usesExactlyOnce(Pipeline.of(meant)), problems);
         Pipeline pipeline = Pipeline.of(meant);
         TlsReview.finding(pipeline, existing.map(ConnectorFacts::pipeline)).ifPresent(problems::add);
-        List<Finding> checked = Checks.run(pipeline, facts);
+        List<Problem> checked = Checks.run(pipeline, facts);
         JsonNode plugins = connect.get("/connector-plugins?connectorsOnly=false");
         WorkerVersionReview.finding(pipeline.settings(), plugins).ifPresent(problems::add);
         problems.addAll(
@@ -133,11 +133,11 @@ public record Deployment(ConnectClient connect, ConnectReader connectReader, Dep
                     .ifPresent(address ->
                             problems.addAll(new DatabaseReview(address, meant).replayOrder(existing.isEmpty())));
             // The offset may be another pipeline's, and then advice to delete it would do harm.
-            Optional<Finding> doubt = problems.stream()
+            Optional<Problem> doubt = problems.stream()
                     .filter(found -> OTHER_PIPELINE.contains(found.code())
                             && !request.accepted().contains(found.code()))
                     .findFirst();
-            for (Finding found : ofOffset(meant, () -> existing().map(this::reader))) {
+            for (Problem found : ofOffset(meant, () -> existing().map(this::reader))) {
                 problems.add(found.withFix(doubt.map(cause -> "Resolve [" + cause.code() + "] first.")
                         .orElse(found.fix())));
             }
@@ -167,12 +167,12 @@ public record Deployment(ConnectClient connect, ConnectReader connectReader, Dep
      * @return findings about an offset that a deleted connector left behind; if there are any, nothing is deployed
      * @throws OperationException when it fails, with the root cause in the first line
      */
-    public List<Finding> apply(Plan plan) {
+    public List<Problem> apply(Plan plan) {
         if (plan.existing().isEmpty()) {
             connect.createStopped(name(), request.settings());
             // Offsets outlive their connector, but are visible only while one of that name exists.
-            List<Finding> problems = request.applyAccepted(ofOffset(request.settings(), this::created)).stream()
-                    .filter(Finding::blocksDeployment)
+            List<Problem> problems = request.applyAccepted(ofOffset(request.settings(), this::created)).stream()
+                    .filter(Problem::blocksDeployment)
                     .toList();
             if (!problems.isEmpty()) {
                 connect.delete(name());
@@ -197,7 +197,7 @@ public record Deployment(ConnectClient connect, ConnectReader connectReader, Dep
         }
     }
 
-    private List<Finding> ofStop(ConnectorFacts deployed, Pipeline next) {
+    private List<Problem> ofStop(ConnectorFacts deployed, Pipeline next) {
         boolean hasTask = deployed.reported().connector() != RunState.STOPPED
                 && deployed.reported().failedTasks().isEmpty();
         return new StopReview(name(), Pipeline.of(deployed.config()), hasTask)
@@ -205,12 +205,12 @@ public record Deployment(ConnectClient connect, ConnectReader connectReader, Dep
     }
 
     /** Compares the stored offset of the deployed connector with its slot. */
-    List<Finding> checkOffset() {
+    List<Problem> checkOffset() {
         return ofOffset(request.settings(), () -> existing().map(this::reader));
     }
 
     /** Waits for progress; returns no finding if it was observed. */
-    public List<Finding> awaitProgress(Plan plan, Consumer<String> status) {
+    public List<Problem> awaitProgress(Plan plan, Consumer<String> status) {
         try {
             return request.applyAccepted(new DeliveryCheck(connect, request, plan).await(status));
         } catch (OperationException | ConnectRestException e) {
@@ -275,7 +275,7 @@ public record Deployment(ConnectClient connect, ConnectReader connectReader, Dep
                 : failure.fix(name(), Pipeline.of(request.settings()));
     }
 
-    private List<Finding> ofOffset(Map<String, String> settings, Supplier<Optional<ConnectorFacts>> connector) {
+    private List<Problem> ofOffset(Map<String, String> settings, Supplier<Optional<ConnectorFacts>> connector) {
         return request.database()
                 .filter(address -> Pipeline.of(settings).slot().isPresent())
                 .map(address -> new DatabaseReview(address, settings).offset(connector))

@@ -1,7 +1,7 @@
 package io.outboxcdc.operations.deploy;
 
+import io.outboxcdc.pipeline.Problem;
 import io.outboxcdc.pipeline.check.Facts;
-import io.outboxcdc.pipeline.check.finding.Finding;
 import io.outboxcdc.pipeline.connect.reader.ConnectorFacts;
 import io.outboxcdc.pipeline.model.Pipeline;
 import io.outboxcdc.pipeline.postgres.DatabaseAddress;
@@ -43,7 +43,7 @@ public record DeploymentRequest(
             Map<String, String> config,
             List<ConnectorFacts> connectors,
             Supplier<Optional<Boolean>> exactlyOnceWorkers,
-            List<Finding> findings)
+            List<Problem> findings)
             throws InterruptedException {
         new HoldReview(Pipeline.of(config)).ofSettings().ifPresent(findings::add);
         return new Facts(
@@ -57,7 +57,7 @@ public record DeploymentRequest(
     }
 
     /** Downgrades the accepted findings. */
-    public List<Finding> applyAccepted(List<Finding> problems) {
+    public List<Problem> applyAccepted(List<Problem> problems) {
         return problems.stream()
                 .map(problem -> accepted.contains(problem.code()) ? problem.accepted() : problem)
                 .toList();

@@ -1,7 +1,7 @@
 package io.outboxcdc.operations.deploy;
 
+import io.outboxcdc.pipeline.Problem;
 import io.outboxcdc.pipeline.check.FailoverChecks;
-import io.outboxcdc.pipeline.check.finding.Finding;
 import io.outboxcdc.pipeline.model.Pipeline;
 import io.outboxcdc.pipeline.postgres.DatabaseAddress;
 import io.outboxcdc.pipeline.postgres.catalog.ClusterNode;
@@ -22,8 +22,8 @@ import java.util.Optional;
 public record FailoverReview(DatabaseAddress database, List<DatabaseAddress> standbys, Optional<URI> patroniUrl) {
 
     /** Warnings and notes only; none if the {@code known} findings say that the database is unreadable. */
-    public List<Finding> findings(Pipeline pipeline, List<Finding> known) {
-        List<Finding> findings = new ArrayList<>();
+    public List<Problem> findings(Pipeline pipeline, List<Problem> known) {
+        List<Problem> findings = new ArrayList<>();
         if (pipeline.slot().isEmpty()
                 || known.stream().anyMatch(found -> found.code().equals("DATABASE"))) {
             return findings;
@@ -41,7 +41,7 @@ public record FailoverReview(DatabaseAddress database, List<DatabaseAddress> sta
         return findings;
     }
 
-    private static Optional<ClusterNode> read(DatabaseAddress address, String slot, List<Finding> findings) {
+    private static Optional<ClusterNode> read(DatabaseAddress address, String slot, List<Problem> findings) {
         try (Connection connection = address.connect()) {
             return Optional.of(ClusterNode.read(connection, slot));
         } catch (SQLException e) {
@@ -50,7 +50,7 @@ public record FailoverReview(DatabaseAddress database, List<DatabaseAddress> sta
         }
     }
 
-    private static Optional<Patroni> read(URI url, List<Finding> findings) {
+    private static Optional<Patroni> read(URI url, List<Problem> findings) {
         try {
             return Optional.of(Patroni.read(url));
         } catch (IOException e) {
@@ -59,8 +59,8 @@ public record FailoverReview(DatabaseAddress database, List<DatabaseAddress> sta
         }
     }
 
-    private static Finding unreadable(String object, String reason) {
-        return Finding.warning(
+    private static Problem unreadable(String object, String reason) {
+        return Problem.warning(
                 FailoverChecks.NOT_CHECKED,
                 object,
                 "cannot read " + object + ": " + reason,

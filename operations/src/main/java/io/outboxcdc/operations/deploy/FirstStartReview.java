@@ -1,6 +1,6 @@
 package io.outboxcdc.operations.deploy;
 
-import io.outboxcdc.pipeline.check.finding.Finding;
+import io.outboxcdc.pipeline.Problem;
 import io.outboxcdc.pipeline.model.Pipeline;
 import io.outboxcdc.pipeline.postgres.Sql;
 import io.outboxcdc.pipeline.postgres.SqlErrors;
@@ -20,14 +20,14 @@ record FirstStartReview(Connection connection, Pipeline pipeline, String slot) {
 
     private static final String CODE = "ROWS_BEFORE_SLOT";
 
-    List<Finding> findings() throws SQLException {
+    List<Problem> findings() throws SQLException {
         String position = RowsBeforeSlot.position(connection, slot);
         boolean delivered =
                 pipeline.settings().keyword(RecoveryOption.ROWS_DELIVERED, "").equalsIgnoreCase(position);
         if (pipeline.takesSnapshot() || delivered) {
             return List.of();
         }
-        List<Finding> findings = new ArrayList<>();
+        List<Problem> findings = new ArrayList<>();
         for (CatalogTable table : new CatalogReader(connection).read(pipeline).tables()) {
             // The scripts check a registered slot when they create it, and a filter keeps rows from the slot on
             // purpose.
@@ -38,13 +38,13 @@ record FirstStartReview(Connection connection, Pipeline pipeline, String slot) {
         return List.copyOf(findings);
     }
 
-    private List<Finding> findings(CatalogTable table, String position) throws SQLException {
+    private List<Problem> findings(CatalogTable table, String position) throws SQLException {
         String object = "table " + table.id().unquoted();
         try {
             if (!SqlTransactions.rolledBack(connection, () -> hasRowsBeforeSlot(table))) {
                 return List.of();
             }
-            return List.of(Finding.error(
+            return List.of(Problem.error(
                     CODE,
                     object,
                     object + " has rows from before slot " + slot
@@ -52,9 +52,9 @@ record FirstStartReview(Connection connection, Pipeline pipeline, String slot) {
                     "To publish them in any order, set snapshot.mode=initial and the router's snapshot.events=route."
                             + " If they were delivered, " + statement(position) + "."));
         } catch (SQLException e) {
-            return List.of(new Finding(
+            return List.of(new Problem(
                     "NOT_CHECKED",
-                    Finding.Level.INFO,
+                    Problem.Level.INFO,
                     object,
                     "cannot check whether " + object + " has rows from before slot " + slot + ": "
                             + SqlErrors.firstLine(e),

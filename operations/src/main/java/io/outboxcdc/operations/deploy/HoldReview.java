@@ -1,6 +1,6 @@
 package io.outboxcdc.operations.deploy;
 
-import io.outboxcdc.pipeline.check.finding.Finding;
+import io.outboxcdc.pipeline.Problem;
 import io.outboxcdc.pipeline.model.Pipeline;
 import io.outboxcdc.pipeline.postgres.table.HeldCount;
 import io.outboxcdc.pipeline.postgres.table.HoldTables;
@@ -24,7 +24,7 @@ record HoldReview(Pipeline pipeline) {
     private static final String INSUFFICIENT_PRIVILEGE = "42501";
 
     /** The finding that the settings alone give. */
-    Optional<Finding> ofSettings() {
+    Optional<Problem> ofSettings() {
         if (pipeline.readsBinlog()) {
             return failsAtInvalidEvent("Holding only its aggregate needs PostgreSQL.");
         }
@@ -40,7 +40,7 @@ record HoldReview(Pipeline pipeline) {
     }
 
     /** {@code connection} must be in auto-commit mode. */
-    Optional<Finding> ofDatabase(Connection connection, List<TableName> outboxes) throws SQLException {
+    Optional<Problem> ofDatabase(Connection connection, List<TableName> outboxes) throws SQLException {
         if (!pipeline.mayHold() || !options().needsOfDefault().isEmpty()) {
             return abandoned(connection, outboxes);
         }
@@ -56,7 +56,7 @@ record HoldReview(Pipeline pipeline) {
                         + (pipeline.role().isPresent() ? "" : " --login ROLE"));
     }
 
-    private Optional<Finding> abandoned(Connection connection, List<TableName> outboxes) throws SQLException {
+    private Optional<Problem> abandoned(Connection connection, List<TableName> outboxes) throws SQLException {
         HeldCount held;
         try {
             held = HoldTables.of(connection, outboxes, false)
@@ -69,17 +69,17 @@ record HoldReview(Pipeline pipeline) {
         }
         return held.aggregates() == 0
                 ? Optional.empty()
-                : Optional.of(Finding.error(
+                : Optional.of(Problem.error(
                         TaskCode.HOLDS_REMAIN.name(),
                         "router",
                         held.describe() + ", which these settings would never publish",
                         "Keep OutboxConnector and on.invalid.event=hold until outboxctl holds list shows none."));
     }
 
-    private Optional<Finding> failsAtInvalidEvent(String toHold) {
+    private Optional<Problem> failsAtInvalidEvent(String toHold) {
         return options()
                 .unsetOption()
-                .map(option -> Finding.warning(
+                .map(option -> Problem.warning(
                         TaskCode.EVENT_INVALID.name(),
                         "router",
                         "an invalid row will fail the task, which cannot hold its aggregate",

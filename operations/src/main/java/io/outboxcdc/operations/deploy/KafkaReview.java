@@ -1,6 +1,6 @@
 package io.outboxcdc.operations.deploy;
 
-import io.outboxcdc.pipeline.check.finding.Finding;
+import io.outboxcdc.pipeline.Problem;
 import io.outboxcdc.pipeline.kafka.AdvertisedAddresses;
 import io.outboxcdc.pipeline.kafka.KafkaClients;
 import io.outboxcdc.pipeline.kafka.KafkaCluster;
@@ -18,18 +18,18 @@ final class KafkaReview {
     private KafkaReview() {}
 
     /** Empty when Kafka cannot be read, which adds a finding. */
-    static Optional<KafkaCluster> read(Properties client, Pipeline pipeline, List<Finding> findings)
+    static Optional<KafkaCluster> read(Properties client, Pipeline pipeline, List<Problem> findings)
             throws InterruptedException {
         try {
             // An admin client reports a missing TLS setting only as the death of its thread.
             KafkaClients.check(client);
             return Optional.of(KafkaClusterReader.read(client, List.of(pipeline)));
         } catch (AdvertisedAddresses.UnreachableException e) {
-            findings.add(Finding.error("KAFKA", "brokers", KafkaClients.failure(client, e), AdvertisedAddresses.FIX));
+            findings.add(Problem.error("KAFKA", "brokers", KafkaClients.failure(client, e), AdvertisedAddresses.FIX));
             return Optional.empty();
         } catch (KafkaException e) {
             String problem = "cannot list Kafka's topics. " + KafkaClients.failure(client, e);
-            findings.add(Finding.error(
+            findings.add(Problem.error(
                     "KAFKA",
                     "brokers",
                     problem,

@@ -1,6 +1,6 @@
 package io.outboxcdc.operations.deploy;
 
-import io.outboxcdc.pipeline.check.finding.Finding;
+import io.outboxcdc.pipeline.Problem;
 import io.outboxcdc.pipeline.model.ColumnRole;
 import io.outboxcdc.pipeline.model.ConnectorSettings;
 import io.outboxcdc.pipeline.model.ConverterKind;
@@ -41,7 +41,7 @@ final class KeyReview {
     private KeyReview() {}
 
     /** {@code tables} are the outboxes, or none if they are unknown. */
-    static List<Finding> findings(Pipeline running, Pipeline next, List<CatalogTable> tables) {
+    static List<Problem> findings(Pipeline running, Pipeline next, List<CatalogTable> tables) {
         Map<String, Object> before = inputs(running, tables);
         Map<String, Object> after = inputs(next, tables);
         Set<String> changed = new TreeSet<>();
@@ -66,8 +66,8 @@ final class KeyReview {
         return changed.stream().map(KeyReview::finding).toList();
     }
 
-    private static Finding finding(String setting) {
-        return Finding.error(
+    private static Problem finding(String setting) {
+        return Problem.error(
                 "KEYS_CHANGE",
                 "setting " + setting,
                 "the change of " + setting

@@ -1,6 +1,6 @@
 package io.outboxcdc.operations.deploy;
 
-import io.outboxcdc.pipeline.check.finding.Finding;
+import io.outboxcdc.pipeline.Problem;
 import io.outboxcdc.pipeline.kafka.KafkaAcls;
 import io.outboxcdc.pipeline.kafka.KafkaClients;
 import io.outboxcdc.pipeline.kafka.KafkaCluster;
@@ -28,7 +28,7 @@ record LoginReview(Properties client, Pipeline pipeline, Optional<Pipeline> depl
     /** Matches no name that a config provider supplies. */
     private static final Pattern USER = Pattern.compile("\\busername\\s*=\\s*[\"']?([^\"'\\s;$]+)[\"'\\s;]");
 
-    Optional<Finding> finding(KafkaCluster kafka) throws InterruptedException {
+    Optional<Problem> finding(KafkaCluster kafka) throws InterruptedException {
         Optional<String> topic = heartbeats(pipeline).filter(name -> !name.contains("*"));
         ConnectorSettings producer = pipeline.settings().under("producer.override.");
         Optional<String> login = user(String.valueOf(client.get(JAAS)));
@@ -64,10 +64,10 @@ record LoginReview(Properties client, Pipeline pipeline, Optional<Pipeline> depl
                 && pipeline.settings().under(TopicPlan.DEFAULT_GROUP).raw().isEmpty();
     }
 
-    private Finding refusal(String heartbeats, boolean named) {
+    private Problem refusal(String heartbeats, boolean named) {
         List<String> topics = new ArrayList<>(List.of(heartbeats));
         topics.addAll(pipeline.deadLetterTopics());
-        return Finding.error(
+        return Problem.error(
                 "KAFKA_ACL",
                 "brokers",
                 (named ? "the connector's Kafka login" : "this Kafka login may write the connector's events, but")

@@ -1,7 +1,7 @@
 package io.outboxcdc.operations.deploy;
 
 import io.outboxcdc.operations.schema.InstalledNames;
-import io.outboxcdc.pipeline.check.finding.Finding;
+import io.outboxcdc.pipeline.Problem;
 import io.outboxcdc.pipeline.model.Pipeline;
 import io.outboxcdc.pipeline.postgres.DatabaseAddress;
 import io.outboxcdc.sql.internal.task.OutboxName;
@@ -20,13 +20,13 @@ final class NameReview {
 
     private NameReview() {}
 
-    static Optional<Finding> finding(Map<String, String> settings, Optional<DatabaseAddress> database) {
+    static Optional<Problem> finding(Map<String, String> settings, Optional<DatabaseAddress> database) {
         if (!Pipeline.of(settings).usesOutboxConnector()) {
             return Optional.empty();
         }
         if (OutboxName.isForgottenIn(settings)) {
             return Optional.of(
-                    Finding.error(OutboxName.OPTION, OBJECT, "the file names no outbox", OutboxName.HOW_TO_SET));
+                    Problem.error(OutboxName.OPTION, OBJECT, "the file names no outbox", OutboxName.HOW_TO_SET));
         }
         // With a slot or login of its own, a connector can read an outbox of any name.
         if (Stream.of("slot.name", "database.user").anyMatch(settings::containsKey)) {
@@ -36,7 +36,7 @@ final class NameReview {
                 .flatMap(name -> database.flatMap(address -> compare(name.name(), settings, address)));
     }
 
-    private static Optional<Finding> compare(String name, Map<String, String> settings, DatabaseAddress address) {
+    private static Optional<Problem> compare(String name, Map<String, String> settings, DatabaseAddress address) {
         try (Connection connection = address.connect()) {
             List<String> installed = InstalledNames.ofOutboxes(connection);
             if (!connection.getCatalog().equals(settings.get("database.dbname"))
@@ -44,7 +44,7 @@ final class NameReview {
                     || installed.contains(name.replace('_', '-'))) {
                 return Optional.empty();
             }
-            return Optional.of(Finding.error(
+            return Optional.of(Problem.error(
                     OutboxName.OPTION,
                     OBJECT,
                     "database " + connection.getCatalog() + " has no outbox named " + name,

@@ -1,6 +1,6 @@
 package io.outboxcdc.operations.deploy;
 
-import io.outboxcdc.pipeline.check.finding.Finding;
+import io.outboxcdc.pipeline.Problem;
 import io.outboxcdc.pipeline.connect.reader.ConnectorFacts;
 import io.outboxcdc.pipeline.model.Pipeline;
 import io.outboxcdc.pipeline.postgres.Sql;
@@ -28,7 +28,7 @@ final class NeighbourReview {
 
     private NeighbourReview() {}
 
-    static Optional<Finding> finding(Connection connection, Pipeline pipeline, List<ConnectorFacts> connectors)
+    static Optional<Problem> finding(Connection connection, Pipeline pipeline, List<ConnectorFacts> connectors)
             throws SQLException {
         Set<String> prefixes = prefixes(pipeline);
         if (prefixes.isEmpty() || pipeline.slot().isEmpty()) {
@@ -44,7 +44,7 @@ final class NeighbourReview {
         }
         String exclude = "message.prefix.exclude.list=" + String.join(",", prefixes)
                 + " on each Debezium connector that reads one of them. A native subscription ignores messages.";
-        return Optional.of(Finding.warning(
+        return Optional.of(Problem.warning(
                 "MESSAGES_SHARED",
                 "slot " + pipeline.slot().get(),
                 "this pipeline's logical messages also reach the slots " + String.join(", ", exposed)

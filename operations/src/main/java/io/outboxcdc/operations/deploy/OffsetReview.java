@@ -1,9 +1,9 @@
 package io.outboxcdc.operations.deploy;
 
 import io.outboxcdc.operations.slot.SlotContext;
+import io.outboxcdc.pipeline.Problem;
 import io.outboxcdc.pipeline.Words;
 import io.outboxcdc.pipeline.check.finding.CommandHints;
-import io.outboxcdc.pipeline.check.finding.Finding;
 import io.outboxcdc.pipeline.connect.offset.OffsetCheck;
 import io.outboxcdc.pipeline.connect.reader.ConnectorFacts;
 import io.outboxcdc.pipeline.model.Pipeline;
@@ -29,7 +29,7 @@ final class OffsetReview {
      * The findings about the connector's stored offset. The slot must have been read before the offset, and the end of the WAL
      * after it. An unknown timeline is 0.
      */
-    static List<Finding> problems(Pipeline pipeline, SlotContext context, int timeline) {
+    static List<Problem> problems(Pipeline pipeline, SlotContext context, int timeline) {
         String slot = pipeline.slot().orElse("");
         Optional<ConnectorOffset> stored = context.connector().flatMap(ConnectorFacts::knownOffset);
         Optional<Lsn> offset = stored.flatMap(ConnectorOffset::farthest);
@@ -41,7 +41,7 @@ final class OffsetReview {
         OffsetCheck check = context.offsetCheck(pipeline, timeline);
         Lsn end = context.server().end();
         if (check.ahead().isPresent()) {
-            return List.of(Finding.error(
+            return List.of(Problem.error(
                     "OFFSET_AHEAD",
                     "connector " + connector,
                     keeps + ", and the server's WAL ends at " + end
@@ -54,7 +54,7 @@ final class OffsetReview {
             if (!context.connector().orElseThrow().pipeline().slotAsWritten().equals(slot)) {
                 return List.of();
             }
-            return List.of(Finding.error(
+            return List.of(Problem.error(
                     "OFFSET_WITHOUT_SLOT",
                     "connector " + connector,
                     keeps + ", and slot " + slot + " does not exist: events committed since then will not stream",
@@ -63,7 +63,7 @@ final class OffsetReview {
         if (!check.isForked()
                 && isUnread(context)
                 && offset.get().isAfter(context.server().registered().orElseThrow())) {
-            return List.of(Finding.error(
+            return List.of(Problem.error(
                     "OFFSET_OF_ANOTHER_SLOT",
                     "connector " + connector,
                     keeps + ", but no client has read slot " + slot + " since it was registered at "
@@ -74,7 +74,7 @@ final class OffsetReview {
         }
         return check
                 .gap()
-                .map(gap -> Finding.error(
+                .map(gap -> Problem.error(
                         "OFFSET_GAP",
                         "connector " + connector,
                         keeps + ", and slot " + slot + " has confirmed " + gap.slot() + ": " + Words.bytes(gap.bytes())
@@ -85,9 +85,9 @@ final class OffsetReview {
     }
 
     /** The offset is within the WAL, but {@code late} transactions before it were committed after it was stored. */
-    static Finding passed(Pipeline pipeline, SlotContext context, Lsn offset, Instant time, long late) {
+    static Problem passed(Pipeline pipeline, SlotContext context, Lsn offset, Instant time, long late) {
         String connector = context.connector().orElseThrow().name();
-        return Finding.error(
+        return Problem.error(
                 "OFFSET_PASSED",
                 "connector " + connector,
                 "Kafka Connect has stored offset " + offset + " of " + time.truncatedTo(ChronoUnit.SECONDS)
@@ -98,11 +98,11 @@ final class OffsetReview {
     }
 
     /** A role without REPLICATION is the usual way to deploy, so that is only a note. */
-    static Finding passedUnknown(String slot, SQLException failure) {
+    static Problem passedUnknown(String slot, SQLException failure) {
         boolean denied = SqlErrors.lacksPrivilege(failure);
-        return new Finding(
+        return new Problem(
                 "NOT_CHECKED",
-                denied ? Finding.Level.INFO : Finding.Level.WARNING,
+                denied ? Problem.Level.INFO : Problem.Level.WARNING,
                 "slot " + slot,
                 "cannot read slot " + slot + " to check whether the offset has passed undelivered events: "
                         + SqlErrors.firstLine(failure),

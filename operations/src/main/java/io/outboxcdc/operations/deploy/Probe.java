@@ -1,6 +1,6 @@
 package io.outboxcdc.operations.deploy;
 
-import io.outboxcdc.pipeline.check.finding.Finding;
+import io.outboxcdc.pipeline.Problem;
 import io.outboxcdc.pipeline.kafka.KafkaClients;
 import io.outboxcdc.pipeline.kafka.RecordText;
 import io.outboxcdc.pipeline.kafka.TopicFollower;
@@ -51,7 +51,7 @@ public record Probe(
     private static final Duration POLL = Duration.ofMillis(100);
 
     /** Inserts an event of this aggregate type and waits for its record. Returns a finding unless the record arrives. */
-    public Optional<Finding> send(String type) throws InterruptedException {
+    public Optional<Problem> send(String type) throws InterruptedException {
         try (Connection connection = database.connect()) {
             Optional<CatalogTable> table = new CatalogReader(connection)
                     .outboxTables(pipeline).stream().findFirst();
@@ -76,7 +76,7 @@ public record Probe(
             Thread.interrupted();
             throw new InterruptedException();
         } catch (KafkaException e) {
-            return Optional.of(Finding.error(
+            return Optional.of(Problem.error(
                     "KAFKA",
                     "brokers",
                     KafkaClients.failure(kafka, e),
@@ -101,7 +101,7 @@ public record Probe(
         return Sql.text(connection, "SELECT * FROM " + keys + " WHERE " + shard().filter() + " LIMIT 1");
     }
 
-    private Optional<Finding> await(TopicFollower follower, Destination destination, String marker) {
+    private Optional<Problem> await(TopicFollower follower, Destination destination, String marker) {
         String topic = String.join(" or ", destination.topics());
         progress.accept(
                 "Waiting up to " + LIMIT.toSeconds() + " s for the " + shard().connector("probe") + " in " + topic);
@@ -126,7 +126,7 @@ public record Probe(
                 }
             }
         }
-        Finding missing = Finding.error(
+        Problem missing = Problem.error(
                 "PROBE_NOT_DELIVERED",
                 "topic " + topic,
                 "probe " + marker + " did not arrive in " + topic
@@ -184,7 +184,7 @@ public record Probe(
         };
     }
 
-    private static Optional<Finding> notSent(String problem, String fix) {
-        return Optional.of(Finding.warning(NOT_SENT, "probe", problem, fix));
+    private static Optional<Problem> notSent(String problem, String fix) {
+        return Optional.of(Problem.warning(NOT_SENT, "probe", problem, fix));
     }
 }

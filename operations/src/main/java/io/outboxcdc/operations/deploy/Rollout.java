@@ -1,9 +1,9 @@
 package io.outboxcdc.operations.deploy;
 
 import io.outboxcdc.operations.deploy.Deployment.Plan;
+import io.outboxcdc.pipeline.Problem;
 import io.outboxcdc.pipeline.check.Checks;
 import io.outboxcdc.pipeline.check.finding.ExclusionSteps;
-import io.outboxcdc.pipeline.check.finding.Finding;
 import io.outboxcdc.pipeline.operation.OperationException;
 
 import java.util.ArrayList;
@@ -20,24 +20,24 @@ import java.util.function.Function;
  */
 public record Rollout(
         Function<DeploymentRequest, Deployment> deployments,
-        BiFunction<DeploymentRequest, List<Finding>, List<Finding>> failoverChecks,
+        BiFunction<DeploymentRequest, List<Problem>, List<Problem>> failoverChecks,
         boolean keepExisting,
         boolean dryRun,
         Listener listener) {
 
-    private static final Comparator<Finding> BY_SEVERITY = Comparator.comparing(Finding::severity);
+    private static final Comparator<Problem> BY_SEVERITY = Comparator.comparing(Problem::level);
 
     /** Presents the steps of a rollout. */
     public interface Listener {
         void planned(DeploymentRequest request, Plan plan);
 
         /** Receives the findings that prevent the deployment, before any others. */
-        void refused(DeploymentRequest request, List<Finding> findings);
+        void refused(DeploymentRequest request, List<Problem> findings);
 
         void changes(DeploymentRequest request, Plan plan, boolean refused);
 
         /** Receives a finding that does not prevent the deployment. */
-        void note(DeploymentRequest request, Finding finding);
+        void note(DeploymentRequest request, Problem finding);
 
         /** Called after the notes of the checks. {@code offline} means that no server was contacted. */
         void checked(DeploymentRequest request, boolean offline);
@@ -73,7 +73,7 @@ public record Rollout(
 
     private void deploy(DeploymentRequest request, Deployment deployment) throws InterruptedException {
         Plan plan = deployment.plan();
-        List<Finding> findings = new ArrayList<>(findings(plan));
+        List<Problem> findings = new ArrayList<>(findings(plan));
         findings.addAll(request.applyAccepted(failoverChecks.apply(request, findings)));
         listener.planned(request, plan);
         if (isKept(plan)) {
@@ -97,8 +97,8 @@ public record Rollout(
         if (!unchanged) {
             refuseIfBlocked(request, deployment.apply(plan));
         }
-        List<Finding> unseen = deployment.awaitProgress(plan, listener::progress);
-        if (unseen.stream().anyMatch(Finding::blocksDeployment)) {
+        List<Problem> unseen = deployment.awaitProgress(plan, listener::progress);
+        if (unseen.stream().anyMatch(Problem::blocksDeployment)) {
             throw new OperationException(unseen.get(0).toString());
         }
         unseen.forEach(finding -> listener.note(request, finding));
@@ -110,7 +110,7 @@ public record Rollout(
     }
 
     /** The plan's findings. A shard without a connector is only a note, because shards are deployed one after the other. */
-    private static List<Finding> findings(Plan plan) {
+    private static List<Problem> findings(Plan plan) {
         return plan.problems().stream()
                 .map(found -> found.code().equals(Checks.SHARD_WITHOUT_CONNECTOR) ? found.accepted() : found)
                 .map(found -> plan.existing().isPresent() ? ExclusionSteps.withLink(found) : found)
@@ -118,7 +118,7 @@ public record Rollout(
     }
 
     /** Reports what needs action first: errors, warnings, notes, and then the changes. */
-    private void conclude(DeploymentRequest request, List<Finding> findings, Optional<Plan> plan) {
+    private void conclude(DeploymentRequest request, List<Problem> findings, Optional<Plan> plan) {
         boolean refused = reportBlocking(request, findings);
         findings.stream()
                 .filter(finding -> !finding.blocksDeployment())
@@ -131,15 +131,15 @@ public record Rollout(
         }
     }
 
-    private void refuseIfBlocked(DeploymentRequest request, List<Finding> findings) {
+    private void refuseIfBlocked(DeploymentRequest request, List<Problem> findings) {
         if (reportBlocking(request, findings)) {
             throw new RefusedException(request);
         }
     }
 
-    private boolean reportBlocking(DeploymentRequest request, List<Finding> findings) {
-        List<Finding> blocking = findings.stream()
-                .filter(Finding::blocksDeployment)
+    private boolean reportBlocking(DeploymentRequest request, List<Problem> findings) {
+        List<Problem> blocking = findings.stream()
+                .filter(Problem::blocksDeployment)
                 .sorted(BY_SEVERITY)
                 .toList();
         if (!blocking.isEmpty()) {

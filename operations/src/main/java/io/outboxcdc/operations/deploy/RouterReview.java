@@ -1,6 +1,6 @@
 package io.outboxcdc.operations.deploy;
 
-import io.outboxcdc.pipeline.check.finding.Finding;
+import io.outboxcdc.pipeline.Problem;
 import io.outboxcdc.pipeline.model.ConnectorSettings;
 import io.outboxcdc.pipeline.model.Pipeline;
 import io.outboxcdc.router.OutboxRouter;
@@ -17,7 +17,7 @@ final class RouterReview {
 
     private RouterReview() {}
 
-    static List<Finding> problems(Map<String, String> settings) {
+    static List<Problem> problems(Map<String, String> settings) {
         return Pipeline.of(settings).routers().stream()
                 .filter(router -> !router.stock())
                 .map(router -> router.setting(""))
@@ -26,7 +26,7 @@ final class RouterReview {
                 .toList();
     }
 
-    private static Optional<Finding> refusal(String prefix, Map<String, String> settings) {
+    private static Optional<Problem> refusal(String prefix, Map<String, String> settings) {
         try (OutboxRouter<SourceRecord> router = new OutboxRouter<>()) {
             Map<String, String> options = new HashMap<>();
             // Another check reports unknown names.
@@ -39,7 +39,7 @@ final class RouterReview {
             router.configure(options);
             return Optional.empty();
         } catch (ConfigException e) {
-            return Optional.of(Finding.error(
+            return Optional.of(Problem.error(
                     prefix.substring(0, prefix.length() - 1),
                     "router",
                     "the router refuses its options: " + e.getMessage(),

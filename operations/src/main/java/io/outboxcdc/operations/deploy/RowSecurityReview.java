@@ -1,6 +1,6 @@
 package io.outboxcdc.operations.deploy;
 
-import io.outboxcdc.pipeline.check.finding.Finding;
+import io.outboxcdc.pipeline.Problem;
 import io.outboxcdc.pipeline.postgres.Sql;
 import io.outboxcdc.pipeline.postgres.catalog.Catalog;
 import io.outboxcdc.pipeline.postgres.catalog.CatalogTable;
@@ -27,13 +27,13 @@ final class RowSecurityReview {
     private RowSecurityReview() {}
 
     /** Checks the catalog's outboxes or, if it has none, those of the polling relay. */
-    static List<Finding> findings(Connection connection, Catalog catalog) throws SQLException {
+    static List<Problem> findings(Connection connection, Catalog catalog) throws SQLException {
         List<TableName> outboxes = catalog.tables().isEmpty()
                 ? OutboxStore.search(connection, SHARD).stream()
                         .map(shards -> shards.outbox(TableName::new))
                         .toList()
                 : catalog.tables().stream().map(CatalogTable::id).toList();
-        List<Finding> findings = new ArrayList<>();
+        List<Problem> findings = new ArrayList<>();
         for (TableName outbox : outboxes) {
             find(connection, outbox, "relay|cdc")
                     .filter(RowSecurity::hidesRows)
@@ -57,7 +57,7 @@ final class RowSecurityReview {
                 .stream();
     }
 
-    private static Finding finding(RowSecurity found, String fix) {
-        return Finding.warning("TABLE_ROW_SECURITY", "table " + found.table(), found.problem(), fix);
+    private static Problem finding(RowSecurity found, String fix) {
+        return Problem.warning("TABLE_ROW_SECURITY", "table " + found.table(), found.problem(), fix);
     }
 }

@@ -1,7 +1,7 @@
 package io.outboxcdc.operations.deploy;
 
 import com.fasterxml.jackson.databind.JsonNode;
-import io.outboxcdc.pipeline.check.finding.Finding;
+import io.outboxcdc.pipeline.Problem;
 import io.outboxcdc.pipeline.connect.reader.ConnectorOffsets;
 import io.outboxcdc.pipeline.model.Pipeline;
 import io.outboxcdc.pipeline.model.Router;
@@ -25,8 +25,8 @@ record StopReview(String name, Pipeline running, boolean hasTask) {
     private static final String DROP = "slot.drop.on.stop";
 
     /** {@code offsets} reads the connector's offsets, which can be slow. */
-    List<Finding> ofUpdate(Pipeline next, Supplier<JsonNode> offsets) {
-        List<Finding> findings = new ArrayList<>();
+    List<Problem> ofUpdate(Pipeline next, Supplier<JsonNode> offsets) {
+        List<Problem> findings = new ArrayList<>();
         // A file that keeps the setting already has an error about it.
         if (!next.settings().flag(DROP, false)) {
             droppedSlot().ifPresent(findings::add);
@@ -37,7 +37,7 @@ record StopReview(String name, Pipeline running, boolean hasTask) {
                     .ifPresent(findings::add);
         }
         if (hasTask && driverConfirms(running) && !driverConfirms(next)) {
-            findings.add(Finding.warning(
+            findings.add(Problem.warning(
                     "STOP_PASSES_OFFSET",
                     object(),
                     "the running task has lsn.flush.mode=connector_and_driver: it can leave the slot past its stored offset, which the new task may report as a gap",
@@ -46,12 +46,12 @@ record StopReview(String name, Pipeline running, boolean hasTask) {
         return findings;
     }
 
-    Optional<Finding> droppedSlot() {
+    Optional<Problem> droppedSlot() {
         if (!hasTask || running.readsBinlog() || !running.settings().flag(DROP, false)) {
             return Optional.empty();
         }
         return Optional.of(
-                Finding.error(
+                Problem.error(
                         "STOP_DROPS_SLOT",
                         object(),
                         "the running task has " + DROP + "=true: stopping it drops slot "
@@ -59,17 +59,17 @@ record StopReview(String name, Pipeline running, boolean hasTask) {
                         "Keep a copy of the slot: docs/how-to/switch-from-the-stock-router.md#if-the-connector-drops-its-slot"));
     }
 
-    private Optional<Finding> interruptedSnapshot(Optional<Map<String, Object>> offset) {
+    private Optional<Problem> interruptedSnapshot(Optional<Map<String, Object>> offset) {
         String code = "STOP_ENDS_SNAPSHOT";
         String effect = ": the new settings would not publish its remaining rows";
         String fix = "Change snapshot.mode or snapshot.events only after the connector has begun to stream.";
         if (offset.isEmpty()) {
             // An idle connector without heartbeats has no offset either.
-            return Optional.of(Finding.warning(
+            return Optional.of(Problem.warning(
                     code, object(), "no stored offset shows that the snapshot has finished" + effect, fix));
         }
         return new ConnectorOffset(offset.get()).isOfUnfinishedSnapshot()
-                ? Optional.of(Finding.error(code, object(), "the snapshot has not finished" + effect, fix))
+                ? Optional.of(Problem.error(code, object(), "the snapshot has not finished" + effect, fix))
                 : Optional.empty();
     }
 

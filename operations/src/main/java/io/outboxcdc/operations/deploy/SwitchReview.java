@@ -1,6 +1,6 @@
 package io.outboxcdc.operations.deploy;
 
-import io.outboxcdc.pipeline.check.finding.Finding;
+import io.outboxcdc.pipeline.Problem;
 import io.outboxcdc.pipeline.model.ColumnRole;
 import io.outboxcdc.pipeline.model.Pipeline;
 import io.outboxcdc.pipeline.model.Router;
@@ -34,7 +34,7 @@ record SwitchReview(Pipeline running, Pipeline next, Optional<DatabaseAddress> d
     private static final String MAX_BYTES = "max.record.bytes";
 
     /** {@code tables} are the outboxes, or none if they are unknown. */
-    List<Finding> findings(List<CatalogTable> tables) {
+    List<Problem> findings(List<CatalogTable> tables) {
         if (running.routers().stream().noneMatch(Router::stock)) {
             return List.of();
         }
@@ -44,15 +44,15 @@ record SwitchReview(Pipeline running, Pipeline next, Optional<DatabaseAddress> d
                 .toList();
     }
 
-    private List<Finding> findings(Router router, List<CatalogTable> tables) {
-        List<Finding> findings = new ArrayList<>();
+    private List<Problem> findings(Router router, List<CatalogTable> tables) {
+        List<Problem> findings = new ArrayList<>();
         if (!router.isStockCompatible()) {
             findings.addAll(invalidRows(router, tables));
             expansion(router).ifPresent(findings::add);
         }
         recordSize(router).ifPresent(findings::add);
         if (next.chain().renames()) {
-            findings.add(Finding.warning(
+            findings.add(Problem.warning(
                     "SWITCH_TOPIC_NAME",
                     object(router),
                     "OutboxRouter rejects a row whose topic name is invalid, even if a later transform would correct the name",
@@ -63,13 +63,13 @@ record SwitchReview(Pipeline running, Pipeline next, Optional<DatabaseAddress> d
         return findings;
     }
 
-    private List<Finding> invalidRows(Router router, List<CatalogTable> tables) {
-        List<Finding> findings = new ArrayList<>();
+    private List<Problem> invalidRows(Router router, List<CatalogTable> tables) {
+        List<Problem> findings = new ArrayList<>();
         String effect = ": the stock router accepts such a row, but for OutboxRouter it is invalid"
                 + (precedesFilter(router) ? ", even if a later filter would drop it" : "");
         String keep = "To keep those records, set " + router.setting(COMPATIBLE) + "=true";
         // No column type rules out a blank text, so this one does not depend on the table.
-        findings.add(Finding.warning(
+        findings.add(Problem.warning(
                 "SWITCH_INVALID_ROWS",
                 object(router),
                 "a row may have a blank key, id or aggregate type"
@@ -83,14 +83,14 @@ record SwitchReview(Pipeline running, Pipeline next, Optional<DatabaseAddress> d
                 || router.options().flag("route.tombstone.on.empty.payload", false);
         if (!decided) {
             nullable(router, ColumnRole.PAYLOAD, tables)
-                    .forEach(table -> findings.add(Finding.warning(
+                    .forEach(table -> findings.add(Problem.warning(
                             "SWITCH_NULL_PAYLOAD",
                             object(router),
                             "the payload in " + table + " may be NULL" + effect,
                             keep + ", or only " + router.setting("on.null.payload") + "=publish.")));
         }
         nullable(router, ColumnRole.KEY, tables)
-                .forEach(table -> findings.add(Finding.warning(
+                .forEach(table -> findings.add(Problem.warning(
                         "SWITCH_NULL_KEY",
                         object(router),
                         "the key in " + table + " may be NULL" + effect,
@@ -105,7 +105,7 @@ record SwitchReview(Pipeline running, Pipeline next, Optional<DatabaseAddress> d
                         next.settings().plugin("transforms." + alias + ".type").equals("Filter"));
     }
 
-    private static Optional<Finding> expansion(Router router) {
+    private static Optional<Problem> expansion(Router router) {
         List<String> unset = EXPANSION_OPTIONS.stream()
                 .filter(option -> router.options().text(option).isEmpty())
                 .map(option -> router.setting(option) + "=ignore")
@@ -113,7 +113,7 @@ record SwitchReview(Pipeline running, Pipeline next, Optional<DatabaseAddress> d
         if (!router.expandsPayload() || unset.isEmpty()) {
             return Optional.empty();
         }
-        return Optional.of(Finding.warning(
+        return Optional.of(Problem.warning(
                 "SWITCH_EXPANSION",
                 object(router),
                 "by default, the stock router omits a payload's null members and empty arrays, but OutboxRouter keeps them",
@@ -122,16 +122,16 @@ record SwitchReview(Pipeline running, Pipeline next, Optional<DatabaseAddress> d
     }
 
     /** Only a note with Kafka's default, which is just above the router's. Connect does not reveal whether the worker raises it. */
-    private Optional<Finding> recordSize(Router router) {
+    private Optional<Problem> recordSize(Router router) {
         long accepted = next.maxRequestBytes() - RouterDefaults.FRAMING_BYTES;
         long limit = router.maxRecordBytes().orElse(Long.MAX_VALUE);
         if (router.options().text(MAX_BYTES).isPresent() || limit >= accepted) {
             return Optional.empty();
         }
         boolean raised = accepted > RouterDefaults.STOCK_MAX_RECORD_BYTES;
-        return Optional.of(new Finding(
+        return Optional.of(new Problem(
                 "SWITCH_RECORD_SIZE",
-                raised ? Finding.Level.WARNING : Finding.Level.INFO,
+                raised ? Problem.Level.WARNING : Problem.Level.INFO,
                 object(router),
                 "OutboxRouter rejects an event over " + limit
                         + " bytes, but the stock router publishes any that fits the producer's max.request.size",

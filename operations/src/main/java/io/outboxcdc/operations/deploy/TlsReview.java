@@ -1,6 +1,6 @@
 package io.outboxcdc.operations.deploy;
 
-import io.outboxcdc.pipeline.check.finding.Finding;
+import io.outboxcdc.pipeline.Problem;
 import io.outboxcdc.pipeline.model.Pipeline;
 
 import java.util.Optional;
@@ -16,15 +16,15 @@ final class TlsReview {
     private TlsReview() {}
 
     /** Only a warning for a connector that already runs like this, since refusing its update would protect nothing. */
-    static Optional<Finding> finding(Pipeline next, Optional<Pipeline> deployed) {
+    static Optional<Problem> finding(Pipeline next, Optional<Pipeline> deployed) {
         return unsecuredHost(next).map(host -> {
             String object = "setting " + MODE;
             String problem = "the connector would log in to " + host + " without verifying the server";
             String fix = "Set " + MODE + "=verify-full and database.sslrootcert, or " + MODE
                     + "=prefer on a network that you trust.";
             return deployed.flatMap(TlsReview::unsecuredHost).isPresent()
-                    ? Finding.warning(MODE, object, problem, fix)
-                    : Finding.error(MODE, object, problem, fix);
+                    ? Problem.warning(MODE, object, problem, fix)
+                    : Problem.error(MODE, object, problem, fix);
         });
     }
 

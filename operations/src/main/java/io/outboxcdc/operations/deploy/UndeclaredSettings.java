@@ -1,6 +1,6 @@
 package io.outboxcdc.operations.deploy;
 
-import io.outboxcdc.pipeline.check.finding.Finding;
+import io.outboxcdc.pipeline.Problem;
 import io.outboxcdc.pipeline.connect.ConfigCheck;
 import io.outboxcdc.pipeline.connect.offset.Cadence;
 import io.outboxcdc.pipeline.model.Pipeline;
@@ -72,7 +72,7 @@ record UndeclaredSettings(Map<String, String> settings, ConfigCheck check) {
     private record Suspect(String name, boolean blocks, Optional<String> meant) {}
 
     /** A setting that the connector already runs with blocks a change only if the router would refuse it. */
-    List<Finding> findings(Set<String> deployed) {
+    List<Problem> findings(Set<String> deployed) {
         return suspects().stream()
                 .map(suspect -> finding(suspect, deployed.contains(suspect.name())))
                 .toList();
@@ -87,21 +87,21 @@ record UndeclaredSettings(Map<String, String> settings, ConfigCheck check) {
         return corrections;
     }
 
-    private Finding finding(Suspect suspect, boolean deployed) {
+    private Problem finding(Suspect suspect, boolean deployed) {
         String shown = Excerpt.of(suspect.name());
         String object = "setting " + shown;
         Optional<String> question = suspect.meant().map(meant -> "Did you mean " + meant + "?");
         if (SettingGroup.of(suspect.name(), settings, check)
                 .filter(SettingGroup::isRouter)
                 .isPresent()) {
-            return Finding.error(
+            return Problem.error(
                     shown, object, "unknown " + object + ": OutboxRouter refuses it", question.orElse("Remove it."));
         }
         String problem = "unknown " + object + ": no plugin declares it";
         String advice = question.orElse("Check its name.") + " If a plugin reads it nevertheless, keep it";
         return suspect.blocks() && !deployed
-                ? Finding.error(shown, object, problem, advice + ", and add --accept " + shown + ".")
-                : Finding.warning(shown, object, problem, advice + ".");
+                ? Problem.error(shown, object, problem, advice + ", and add --accept " + shown + ".")
+                : Problem.warning(shown, object, problem, advice + ".");
     }
 
     private List<Suspect> suspects() {

@@ -1,6 +1,6 @@
 package io.outboxcdc.operations.deploy;
 
-import io.outboxcdc.pipeline.check.finding.Finding;
+import io.outboxcdc.pipeline.Problem;
 import io.outboxcdc.pipeline.connect.ConfigCheck;
 import io.outboxcdc.pipeline.model.Pipeline;
 import io.outboxcdc.pipeline.postgres.DatabaseAddress;
@@ -20,16 +20,16 @@ final class WorkerReview {
 
     private WorkerReview() {}
 
-    static List<Finding> problems(Map<String, String> settings, ConfigCheck check) {
+    static List<Problem> problems(Map<String, String> settings, ConfigCheck check) {
         return problems(settings, check, Set.of(), Optional.empty());
     }
 
     /**
      * Reports invalid and unknown settings. {@code deployed} names those that the connector already runs with.
      */
-    static List<Finding> problems(
+    static List<Problem> problems(
             Map<String, String> settings, ConfigCheck check, Set<String> deployed, Optional<DatabaseAddress> database) {
-        List<Finding> problems = new ArrayList<>();
+        List<Problem> problems = new ArrayList<>();
         check.problems()
                 .forEach((setting, errors) ->
                         errors.forEach(error -> problems.add(rejected(setting, error, settings, database))));
@@ -48,22 +48,22 @@ final class WorkerReview {
     }
 
     /** Debezium attributes every connection failure to the host name. */
-    private static Finding rejected(
+    private static Problem rejected(
             String setting, String error, Map<String, String> settings, Optional<DatabaseAddress> database) {
         String object = "setting " + setting;
         String problem = "the worker refuses " + setting + ": " + error;
         String login = "the worker cannot log in to the database as "
                 + Pipeline.of(settings).settings().text("database.user").orElse("database.user");
         if (HiddenLoginError.is(setting, error)) {
-            return Finding.error(
+            return Problem.error(
                     setting,
                     object,
                     login + ", and only its log has the cause",
                     HiddenLoginError.advice(Pipeline.of(settings), database) + ROTATION);
         }
         return loginFix(setting, error)
-                .map(fix -> Finding.error(setting, object, login + ": " + error, fix))
-                .orElseGet(() -> Finding.error(setting, object, problem, "Correct " + setting + "."));
+                .map(fix -> Problem.error(setting, object, login + ": " + error, fix))
+                .orElseGet(() -> Problem.error(setting, object, problem, "Correct " + setting + "."));
     }
 
     private static Optional<String> loginFix(String setting, String error) {

@@ -1,7 +1,7 @@
 package io.outboxcdc.operations.deploy;
 
 import com.fasterxml.jackson.databind.JsonNode;
-import io.outboxcdc.pipeline.check.finding.Finding;
+import io.outboxcdc.pipeline.Problem;
 import io.outboxcdc.pipeline.model.ConnectorSettings;
 
 import java.util.Optional;
@@ -12,7 +12,7 @@ final class WorkerVersionReview {
     private WorkerVersionReview() {}
 
     /** {@code plugins} lists all of the worker's plugins, among which Kafka's own converter has the worker's version. */
-    static Optional<Finding> finding(ConnectorSettings settings, JsonNode plugins) {
+    static Optional<Problem> finding(ConnectorSettings settings, JsonNode plugins) {
         PluginVersions debezium = PluginVersions.of(plugins, settings.plugin("connector.class"));
         PluginVersions kafka = PluginVersions.of(plugins, "kafka.connect.json.JsonConverter");
         // Higher numbers can be a vendor's own, for an older Kafka.
@@ -20,7 +20,7 @@ final class WorkerVersionReview {
         if (!hasMovedTheClass || !debezium.areBefore(3, 7)) {
             return Optional.empty();
         }
-        return Optional.of(Finding.error(
+        return Optional.of(Problem.error(
                 "DEBEZIUM_VERSION",
                 "worker",
                 "no task of Debezium " + debezium + " can start on Kafka Connect " + kafka,

@@ -2,7 +2,7 @@ package io.outboxcdc.operations.doctor;
 
 import io.outboxcdc.operations.deploy.DeploymentRequest;
 import io.outboxcdc.operations.recovery.RecoveryReadiness;
-import io.outboxcdc.pipeline.check.finding.Finding;
+import io.outboxcdc.pipeline.Problem;
 import io.outboxcdc.pipeline.model.Pipeline;
 import io.outboxcdc.pipeline.model.Shard;
 import io.outboxcdc.pipeline.operation.OperationException;
@@ -20,7 +20,7 @@ import java.sql.SQLException;
 import java.util.List;
 import java.util.stream.Stream;
 
-import static io.outboxcdc.pipeline.check.finding.Finding.Level.INFO;
+import static io.outboxcdc.pipeline.Problem.Level.INFO;
 
 /** The two checks of the database that {@code doctor} runs and {@code deploy} does not. Stateless; it blocks the calling thread. */
 final class AuditAndRecoveryCheck {
@@ -28,8 +28,8 @@ final class AuditAndRecoveryCheck {
     private AuditAndRecoveryCheck() {}
 
     /** Adds nothing without a database, or if the finding {@code DATABASE} already says that it cannot be read. */
-    static List<Finding> addTo(List<Finding> findings, DeploymentRequest target) {
-        if (target.database().isEmpty() || findings.stream().map(Finding::code).anyMatch("DATABASE"::equals)) {
+    static List<Problem> addTo(List<Problem> findings, DeploymentRequest target) {
+        if (target.database().isEmpty() || findings.stream().map(Problem::code).anyMatch("DATABASE"::equals)) {
             return findings;
         }
         return Stream.of(audit(target), findings, recovery(target))
@@ -39,7 +39,7 @@ final class AuditAndRecoveryCheck {
     }
 
     /** Reports the events that the audit did not find. {@code deploy} does not, because a repair may need a deployment. */
-    private static List<Finding> audit(DeploymentRequest target) {
+    private static List<Problem> audit(DeploymentRequest target) {
         Pipeline pipeline = Pipeline.of(target.settings());
         if (pipeline.slot().isEmpty()) {
             return List.of();
@@ -51,12 +51,12 @@ final class AuditAndRecoveryCheck {
             return AuditAdvice.findings(AuditReading.read(connection, tables, slot), Shard.of(slot), target.name());
         } catch (SQLException e) {
             String problem = "cannot read the audit's findings: " + SqlErrors.firstLine(e);
-            return List.of(new Finding("NOT_CHECKED", INFO, "slot " + slot, problem, "Run outboxctl status."));
+            return List.of(new Problem("NOT_CHECKED", INFO, "slot " + slot, problem, "Run outboxctl status."));
         }
     }
 
     /** Reports what would stop an unattended recovery. {@code deploy} does not, because delivery does not depend on it. */
-    private static List<Finding> recovery(DeploymentRequest target) {
+    private static List<Problem> recovery(DeploymentRequest target) {
         try (Connection connection = target.database().orElseThrow().connect()) {
             // Reading a default or a row filter waits for a migration's lock. SET LOCAL is safe in a pooled session.
             SqlTransactions.begin(connection);
@@ -66,7 +66,7 @@ final class AuditAndRecoveryCheck {
             String problem = "cannot tell whether a lost slot would be recovered unattended: "
                     + (e instanceof SQLException sql ? SqlErrors.firstLine(sql) : e.getMessage());
             String fix = "Fix any errors, and run outboxctl doctor as the outbox's owner.";
-            return List.of(new Finding("RECOVERY_NOT_CHECKED", INFO, "connector " + target.name(), problem, fix));
+            return List.of(new Problem("RECOVERY_NOT_CHECKED", INFO, "connector " + target.name(), problem, fix));
         }
     }
 }

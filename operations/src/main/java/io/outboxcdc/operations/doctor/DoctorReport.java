@@ -2,13 +2,13 @@ package io.outboxcdc.operations.doctor;
 
 import io.outboxcdc.operations.deploy.Deployment;
 import io.outboxcdc.operations.deploy.DeploymentRequest;
+import io.outboxcdc.pipeline.Problem;
 import io.outboxcdc.pipeline.Reading;
 import io.outboxcdc.pipeline.Words;
 import io.outboxcdc.pipeline.check.Checks;
 import io.outboxcdc.pipeline.check.Facts;
 import io.outboxcdc.pipeline.check.finding.CommandHints;
 import io.outboxcdc.pipeline.check.finding.ExclusionSteps;
-import io.outboxcdc.pipeline.check.finding.Finding;
 import io.outboxcdc.pipeline.connect.ConnectClient;
 import io.outboxcdc.pipeline.connect.ConnectRestException;
 import io.outboxcdc.pipeline.connect.ReportedState;
@@ -39,7 +39,7 @@ import java.util.stream.Stream;
  *
  * @param pipeline has no settings if the connector's configuration is unknown
  */
-public record DoctorReport(Pipeline pipeline, List<Finding> findings) {
+public record DoctorReport(Pipeline pipeline, List<Problem> findings) {
 
     /** The timeout is long, because a Connect cluster responds slowly during a rebalance. */
     private static final Duration REQUEST_TIMEOUT = Duration.ofSeconds(30);
@@ -51,9 +51,9 @@ public record DoctorReport(Pipeline pipeline, List<Finding> findings) {
     public static DoctorReport ofFile(DeploymentRequest request) throws InterruptedException {
         Pipeline pipeline = Pipeline.of(request.settings());
         PostgresOnly.require(pipeline);
-        Optional<Finding> kafkaProblem = KafkaOutage.check(request).or(() -> IdentityCheck.ofKafka(pipeline, request));
+        Optional<Problem> kafkaProblem = KafkaOutage.check(request).or(() -> IdentityCheck.ofKafka(pipeline, request));
         // The file may never have run, so a fix for excluded rows only links to the replay procedure.
-        List<Finding> findings = checkSettings(kafkaProblem.isPresent() ? withoutKafka(request) : request).stream()
+        List<Problem> findings = checkSettings(kafkaProblem.isPresent() ? withoutKafka(request) : request).stream()
                 .map(ExclusionSteps::withLink)
                 .toList();
         return new DoctorReport(pipeline, prepend(kafkaProblem, AuditAndRecoveryCheck.addTo(findings, request)));
@@ -68,10 +68,10 @@ public record DoctorReport(Pipeline pipeline, List<Finding> findings) {
             Consumer<String> status)
             throws InterruptedException {
         // Read Kafka and Connect concurrently, so that their timeouts do not add up.
-        CompletableFuture<Optional<Finding>> probe =
+        CompletableFuture<Optional<Problem>> probe =
                 CompletableFuture.supplyAsync(() -> KafkaOutage.check(request), Thread::startVirtualThread);
         Reading<Map<String, ConnectorFacts>> listing = new ConnectReader(cluster, timeout).read();
-        Optional<Finding> kafkaOutage = probe.join();
+        Optional<Problem> kafkaOutage = probe.join();
         DeploymentRequest reachable = kafkaOutage.isPresent() ? withoutKafka(request) : request;
 
         List<ConnectorFacts> shards = ConnectorFacts.withShards(listing.value().orElse(Map.of()), request.name());
@@ -80,28 +80,28 @@ public record DoctorReport(Pipeline pipeline, List<Finding> findings) {
         }
         ConnectorFacts first = shards.get(0);
         PostgresOnly.require(Pipeline.of(first.config()));
-        Optional<Finding> wrongAddress = IdentityCheck.ofDeployed(cluster, first, reachable);
+        Optional<Problem> wrongAddress = IdentityCheck.ofDeployed(cluster, first, reachable);
         if (wrongAddress.isPresent()) {
             return List.of(new DoctorReport(first.pipeline(), prepend(kafkaOutage, List.of(wrongAddress.get()))));
         }
 
         boolean kafkaIsUp = request.kafka().isPresent() && kafkaOutage.isEmpty();
-        Optional<Finding> outage = kafkaOutage.or(() -> workerOutage(cluster.client(timeout), first.name(), kafkaIsUp));
+        Optional<Problem> outage = kafkaOutage.or(() -> workerOutage(cluster.client(timeout), first.name(), kafkaIsUp));
         List<DoctorReport> reports = new ArrayList<>();
         for (ConnectorFacts shard : shards) {
             DeploymentRequest deployed = new DeploymentRequest(
                     shard.name(), shard.config(), reachable.database(), reachable.kafka(), reachable.accepted());
-            List<Finding> findings = outage.isPresent()
+            List<Problem> findings = outage.isPresent()
                     ? prepend(outage, prepend(checkState(shard), checkSettings(deployed)))
                     : checkWithWorker(cluster, shard, deployed, awaitProgress, status);
-            List<Finding> all = AuditAndRecoveryCheck.addTo(withReplaySteps(findings, deployed), deployed);
+            List<Problem> all = AuditAndRecoveryCheck.addTo(withReplaySteps(findings, deployed), deployed);
             reports.add(new DoctorReport(Pipeline.of(shard.config()), all));
         }
         return List.copyOf(reports);
     }
 
     /** Names the server's other inactive slots. If the connector is unknown, even a small one may be its slot. */
-    public static List<Finding> unusedSlots(DeploymentRequest request, List<DoctorReport> reports) {
+    public static List<Problem> unusedSlots(DeploymentRequest request, List<DoctorReport> reports) {
         List<String> own = reports.stream()
                 .filter(each -> !each.pipeline.settings().raw().isEmpty())
                 .flatMap(each -> each.pipeline.slot().stream())
@@ -112,7 +112,7 @@ public record DoctorReport(Pipeline pipeline, List<Finding> findings) {
     }
 
     /** The full check, by a deployment's plan. If the worker fails to answer, it falls back to {@link #checkSettings}. */
-    private static List<Finding> checkWithWorker(
+    private static List<Problem> checkWithWorker(
             ConnectTarget cluster,
             ConnectorFacts shard,
             DeploymentRequest deployed,
@@ -123,7 +123,7 @@ public record DoctorReport(Pipeline pipeline, List<Finding> findings) {
                 cluster.client(ConnectClient.CHANGE_TIMEOUT),
                 new ConnectReader(cluster.watching(Set.of(shard.name())), REQUEST_TIMEOUT),
                 deployed);
-        List<Finding> findings = new ArrayList<>(checkState(shard).stream().toList());
+        List<Problem> findings = new ArrayList<>(checkState(shard).stream().toList());
         try {
             Deployment.Plan plan = deployment.plan();
             findings.addAll(plan.problems());
@@ -132,7 +132,7 @@ public record DoctorReport(Pipeline pipeline, List<Finding> findings) {
             }
             if (!plan.complete()) {
                 findings.addAll(checkSettings(deployed));
-            } else if (awaitProgress && findings.stream().noneMatch(Finding::blocksDeployment)) {
+            } else if (awaitProgress && findings.stream().noneMatch(Problem::blocksDeployment)) {
                 findings.addAll(deployment.awaitProgress(plan, status));
             }
         } catch (OperationException | ConnectRestException e) {
@@ -144,9 +144,9 @@ public record DoctorReport(Pipeline pipeline, List<Finding> findings) {
     }
 
     /** The reduced check, which needs no worker. It compares the settings with the request's database and Kafka. */
-    private static List<Finding> checkSettings(DeploymentRequest request) throws InterruptedException {
+    private static List<Problem> checkSettings(DeploymentRequest request) throws InterruptedException {
         Pipeline pipeline = Pipeline.of(request.settings());
-        List<Finding> findings = new ArrayList<>();
+        List<Problem> findings = new ArrayList<>();
         Facts facts = request.facts(
                 request.settings(),
                 List.of(ConnectorFacts.assumed(request.name(), request.settings())),
@@ -157,21 +157,21 @@ public record DoctorReport(Pipeline pipeline, List<Finding> findings) {
                 .anyMatch(slot -> slot.activePid().isEmpty());
         if (slotIsInactive) {
             String slot = "slot " + pipeline.slot().orElse("");
-            findings.add(Finding.error("SLOT_INACTIVE", slot, "no connector reads " + slot, "Start the connector."));
+            findings.add(Problem.error("SLOT_INACTIVE", slot, "no connector reads " + slot, "Start the connector."));
         }
         return findings;
     }
 
     /** Makes the fixes for excluded rows end with their replay, and keeps other findings from advising a resume before it. */
-    private static List<Finding> withReplaySteps(List<Finding> findings, DeploymentRequest deployed) {
-        Predicate<Finding> excludes = finding ->
+    private static List<Problem> withReplaySteps(List<Problem> findings, DeploymentRequest deployed) {
+        Predicate<Problem> excludes = finding ->
                 ExclusionSteps.excludesRows(finding) && !deployed.accepted().contains(finding.code());
         if (findings.stream().noneMatch(excludes)) {
             return findings;
         }
         CommandHints hints = CommandHints.ofConnector(deployed.name());
-        List<Finding> completed = new ArrayList<>();
-        for (Finding finding : findings) {
+        List<Problem> completed = new ArrayList<>();
+        for (Problem finding : findings) {
             if (excludes.test(finding)) {
                 completed.add(finding.withFix(hints.complete(ExclusionSteps.of(List.of(finding)))));
             } else if (NOT_READING.contains(finding.code())) {
@@ -183,7 +183,7 @@ public record DoctorReport(Pipeline pipeline, List<Finding> findings) {
         return completed;
     }
 
-    private static List<Finding> prepend(Optional<Finding> first, List<Finding> others) {
+    private static List<Problem> prepend(Optional<Problem> first, List<Problem> others) {
         return Stream.concat(first.stream(), others.stream()).toList();
     }
 
@@ -196,7 +196,7 @@ public record DoctorReport(Pipeline pipeline, List<Finding> findings) {
      * Probes the worker. It requests the offsets, because a worker without Kafka still lists its connectors. If Kafka is known to
      * be up, a slow offset request proves nothing, so it requests the configuration instead.
      */
-    private static Optional<Finding> workerOutage(ConnectClient connect, String connector, boolean kafkaIsUp) {
+    private static Optional<Problem> workerOutage(ConnectClient connect, String connector, boolean kafkaIsUp) {
         try {
             connect.get(ConnectClient.path(connector) + (kafkaIsUp ? "/config" : "/offsets"));
             return Optional.empty();
@@ -209,28 +209,28 @@ public record DoctorReport(Pipeline pipeline, List<Finding> findings) {
         }
     }
 
-    private static Finding workerError(String problem, String fix) {
-        return Finding.error("KAFKA_CONNECT", "worker", problem, fix);
+    private static Problem workerError(String problem, String fix) {
+        return Problem.error("KAFKA_CONNECT", "worker", problem, fix);
     }
 
     /** Says why the connector was not found. If Connect is unavailable, it adds what the database alone shows. */
-    private static List<Finding> notFound(DeploymentRequest request, Reading<Map<String, ConnectorFacts>> listing)
+    private static List<Problem> notFound(DeploymentRequest request, Reading<Map<String, ConnectorFacts>> listing)
             throws InterruptedException {
         Optional<Set<String>> names = listing.value().map(Map::keySet);
         if (names.isPresent()) {
             String object = "connector " + request.name();
             String fix = "Correct --connector, or run outboxctl deploy.";
             return List.of(
-                    Finding.error("CONNECTOR_MISSING", object, "there is no " + object + " among " + names.get(), fix));
+                    Problem.error("CONNECTOR_MISSING", object, "there is no " + object + " among " + names.get(), fix));
         }
         String fix = "Check the worker and --connect-url, or raise --timeout if the request timed out."
                 + " --connector-config FILE also checks the settings and topics without it.";
-        Finding unavailable = workerError(listing.reason().orElse(""), fix);
-        Stream<Finding> ofDatabase = WithoutConnect.check(request).stream().map(ExclusionSteps::withLink);
+        Problem unavailable = workerError(listing.reason().orElse(""), fix);
+        Stream<Problem> ofDatabase = WithoutConnect.check(request).stream().map(ExclusionSteps::withLink);
         return Stream.concat(Stream.of(unavailable), ofDatabase).toList();
     }
 
-    private static Optional<Finding> checkState(ConnectorFacts connector) {
+    private static Optional<Problem> checkState(ConnectorFacts connector) {
         ReportedState state = connector.reported();
         String object = "connector " + connector.name();
         CommandHints hints = CommandHints.ofConnector(connector.name());
@@ -238,7 +238,7 @@ public record DoctorReport(Pipeline pipeline, List<Finding> findings) {
         String last = "Fix any other errors first, then ";
         String restart = last + hints.complete("run outboxctl restart.");
         if (state.isHalted()) {
-            return Optional.of(Finding.error(
+            return Optional.of(Problem.error(
                     "CONNECTOR_" + state.connector(),
                     object,
                     state.whyNotRunning(connector.name()),
@@ -250,13 +250,13 @@ public record DoctorReport(Pipeline pipeline, List<Finding> findings) {
             String fix = failure.flatMap(first -> first.fix(connector.name(), Pipeline.of(connector.config())))
                     .map(known -> Words.sentence(known) + " ")
                     .orElse("");
-            return Optional.of(Finding.error("TASK_FAILED", object, "the task has failed: " + cause, fix + restart));
+            return Optional.of(Problem.error("TASK_FAILED", object, "the task has failed: " + cause, fix + restart));
         }
         if (state.isRunning()) {
             return Optional.empty();
         }
         String fix = state.awaitsWorker() ? ReportedState.AWAIT_WORKER : restart;
-        return Optional.of(Finding.error(
+        return Optional.of(Problem.error(
                 "TASK_NOT_RUNNING",
                 object,
                 state.whyNotRunning(connector.name()),

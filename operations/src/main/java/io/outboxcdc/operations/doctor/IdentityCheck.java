@@ -3,8 +3,8 @@ package io.outboxcdc.operations.doctor;
 import io.outboxcdc.delivery.table.OutboxTables;
 import io.outboxcdc.delivery.verify.AddressCheck;
 import io.outboxcdc.operations.deploy.DeploymentRequest;
+import io.outboxcdc.pipeline.Problem;
 import io.outboxcdc.pipeline.binding.Misdirection;
-import io.outboxcdc.pipeline.check.finding.Finding;
 import io.outboxcdc.pipeline.connect.reader.ConnectTarget;
 import io.outboxcdc.pipeline.connect.reader.ConnectorFacts;
 import io.outboxcdc.pipeline.model.Pipeline;
@@ -16,7 +16,7 @@ final class IdentityCheck {
 
     private IdentityCheck() {}
 
-    static Optional<Finding> ofDeployed(ConnectTarget cluster, ConnectorFacts connector, DeploymentRequest target) {
+    static Optional<Problem> ofDeployed(ConnectTarget cluster, ConnectorFacts connector, DeploymentRequest target) {
         return target.database()
                 .flatMap(database ->
                         new AddressCheck(database).ofConnector(cluster, connector.name(), connector.config()))
@@ -24,7 +24,7 @@ final class IdentityCheck {
                 .or(() -> ofKafka(connector.pipeline(), target));
     }
 
-    static Optional<Finding> ofKafka(Pipeline pipeline, DeploymentRequest target) {
+    static Optional<Problem> ofKafka(Pipeline pipeline, DeploymentRequest target) {
         OutboxTables outbox = OutboxTables.of(Optional.of(pipeline));
         return target.database()
                 .flatMap(database -> target.kafka()
@@ -33,7 +33,7 @@ final class IdentityCheck {
                 .flatMap(wrong -> unlessAccepted(wrong, target));
     }
 
-    private static Optional<Finding> unlessAccepted(Misdirection wrong, DeploymentRequest target) {
+    private static Optional<Problem> unlessAccepted(Misdirection wrong, DeploymentRequest target) {
         return Optional.of(wrong.finding()).filter(finding -> !target.accepted().contains(finding.code()));
     }
 }

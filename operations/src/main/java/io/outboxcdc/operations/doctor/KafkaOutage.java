@@ -1,8 +1,8 @@
 package io.outboxcdc.operations.doctor;
 
 import io.outboxcdc.operations.deploy.DeploymentRequest;
+import io.outboxcdc.pipeline.Problem;
 import io.outboxcdc.pipeline.Words;
-import io.outboxcdc.pipeline.check.finding.Finding;
 import io.outboxcdc.pipeline.kafka.AdvertisedAddresses;
 import io.outboxcdc.pipeline.kafka.FirstContact;
 import io.outboxcdc.pipeline.kafka.KafkaClients;
@@ -25,12 +25,12 @@ final class KafkaOutage {
 
     private KafkaOutage() {}
 
-    static Optional<Finding> check(DeploymentRequest request) {
+    static Optional<Problem> check(DeploymentRequest request) {
         // On a busy machine, a new JVM's first TLS and SASL handshake can take the whole timeout.
         return request.kafka().flatMap(client -> check(client, 2));
     }
 
-    private static Optional<Finding> check(Properties client, int attempts) {
+    private static Optional<Problem> check(Properties client, int attempts) {
         String servers = client.getProperty("bootstrap.servers", "");
         try {
             FirstContact.requireReachable(client);
@@ -69,7 +69,7 @@ final class KafkaOutage {
         }
     }
 
-    private static Optional<Finding> finding(String problem, String fix) {
-        return Optional.of(Finding.error("KAFKA", "brokers", problem, fix));
+    private static Optional<Problem> finding(String problem, String fix) {
+        return Optional.of(Problem.error("KAFKA", "brokers", problem, fix));
     }
 }

@@ -1,6 +1,6 @@
 package io.outboxcdc.operations.doctor;
 
-import io.outboxcdc.pipeline.check.finding.Finding;
+import io.outboxcdc.pipeline.Problem;
 import io.outboxcdc.pipeline.kafka.KafkaClients;
 import org.apache.kafka.clients.admin.Admin;
 import org.apache.kafka.common.KafkaException;
@@ -29,7 +29,7 @@ public final class ReceiveBuffer {
     private ReceiveBuffer() {}
 
     /** Empty unless the buffer is a limit at this machine's distance. Other checks report a Kafka that cannot be read. */
-    public static Optional<Finding> check(Map<?, ?> client) throws InterruptedException {
+    public static Optional<Problem> check(Map<?, ?> client) throws InterruptedException {
         try {
             Admin admin = Admin.create(KafkaClients.withTimeout(
                     client, KafkaClients.timeout(client).orElse(KafkaClients.TIMEOUT)));
@@ -43,7 +43,7 @@ public final class ReceiveBuffer {
         }
     }
 
-    private static Optional<Finding> check(Admin admin) throws InterruptedException, IOException {
+    private static Optional<Problem> check(Admin admin) throws InterruptedException, IOException {
         Node broker = KafkaClients.answer(admin.describeCluster().nodes())
                 .flatMap(brokers -> brokers.stream().findFirst())
                 .orElse(null);
@@ -59,14 +59,14 @@ public final class ReceiveBuffer {
     }
 
     /** A note only, because the workers may be nearer to the brokers than this machine. */
-    static Optional<Finding> evaluate(long bufferBytes, Duration roundTrip) {
+    static Optional<Problem> evaluate(long bufferBytes, Duration roundTrip) {
         double bytesPerSecond = bufferBytes * 1e9 / roundTrip.toNanos();
         if (bufferBytes < 0 || bytesPerSecond >= NEEDED_BYTES_PER_SECOND) {
             return Optional.empty();
         }
-        return Optional.of(new Finding(
+        return Optional.of(new Problem(
                 SETTING,
-                Finding.Level.INFO,
+                Problem.Level.INFO,
                 "brokers",
                 "a round trip from this machine takes " + roundTrip.toMillis() + " ms, so " + SETTING + "="
                         + bufferBytes + " limits a producer here to about " + Math.round(bytesPerSecond / 1_000)

@@ -1,6 +1,6 @@
 package io.outboxcdc.operations.doctor;
 
-import io.outboxcdc.pipeline.check.finding.Finding;
+import io.outboxcdc.pipeline.Problem;
 import io.outboxcdc.pipeline.kafka.KafkaClients;
 import io.outboxcdc.pipeline.kafka.KafkaCluster;
 import io.outboxcdc.pipeline.kafka.KafkaClusterReader;
@@ -68,10 +68,10 @@ public record TransactionSupport(KafkaCluster kafka, Optional<Log> log) {
                 .min(Comparator.comparingLong(log -> log.inSync() - log.minInSync())));
     }
 
-    public List<Finding> findings() {
-        List<Finding> findings = new ArrayList<>();
+    public List<Problem> findings() {
+        List<Problem> findings = new ArrayList<>();
         if (kafka.brokerSettings().number(FACTOR).isEmpty()) {
-            findings.add(Finding.warning(
+            findings.add(Problem.warning(
                     NOT_CHECKED,
                     BROKERS,
                     "cannot read the brokers' settings, so it is unknown whether they can run transactions",
@@ -80,14 +80,14 @@ public record TransactionSupport(KafkaCluster kafka, Optional<Log> log) {
             log.map(TransactionSupport::ofExistingLog).orElseGet(this::ofNewLog).ifPresent(findings::add);
         }
         if (kafka.brokerSettings().number(MAX_TIMEOUT).orElse(TIMEOUT_MILLIS) < TIMEOUT_MILLIS) {
-            findings.add(Finding.error(
+            findings.add(Problem.error(
                     MAX_TIMEOUT,
                     BROKERS,
                     "the brokers refuse transactions with the producer's default timeout of " + TIMEOUT_MILLIS + " ms",
                     onBrokers(MAX_TIMEOUT + "=" + TIMEOUT_MILLIS)));
         }
         if (kafka.mayLoseTransactionMarkers()) {
-            findings.add(Finding.error(
+            findings.add(Problem.error(
                     MarkerDefect.CODE,
                     BROKERS,
                     "the brokers run Kafka " + MarkerDefect.minorVersion(kafka.metadataLevel()) + ": "
@@ -96,7 +96,7 @@ public record TransactionSupport(KafkaCluster kafka, Optional<Log> log) {
                             + " and set the connector's " + MarkerDefect.OPTION + " to that release."));
         }
         if (kafka.transactionVersion() >= 2) {
-            findings.add(Finding.warning(
+            findings.add(Problem.warning(
                     "TRANSACTION_VERSION",
                     BROKERS,
                     "with transaction.version=2 or later, a race in the producer's commit can hang a source connector"
@@ -107,10 +107,10 @@ public record TransactionSupport(KafkaCluster kafka, Optional<Log> log) {
         return findings;
     }
 
-    private static Optional<Finding> ofExistingLog(Log log) {
+    private static Optional<Problem> ofExistingLog(Log log) {
         return log.inSync() >= log.minInSync()
                 ? Optional.empty()
-                : Optional.of(Finding.error(
+                : Optional.of(Problem.error(
                         "TOPIC_MIN_ISR",
                         "topic " + LOG,
                         "a partition of %s has %d in-sync replicas, below its min.insync.replicas=%d: transactions may fail"
@@ -118,12 +118,12 @@ public record TransactionSupport(KafkaCluster kafka, Optional<Log> log) {
                         "Start the brokers that are down, or lower min.insync.replicas on that topic."));
     }
 
-    private Optional<Finding> ofNewLog() {
+    private Optional<Problem> ofNewLog() {
         ConnectorSettings settings = kafka.brokerSettings();
         long factor = settings.number(FACTOR).orElse(1L);
         long minInSync = settings.number(MIN_ISR).orElse(1L);
         if (factor > kafka.brokers()) {
-            return Optional.of(Finding.error(
+            return Optional.of(Problem.error(
                     "TOPIC_REPLICATION_FACTOR",
                     "new topic " + LOG,
                     "%s=%d needs that many brokers, but the cluster has %d: with exactly-once, no source connector would deliver"
@@ -133,7 +133,7 @@ public record TransactionSupport(KafkaCluster kafka, Optional<Log> log) {
                                     .formatted(FACTOR, kafka.brokers(), MIN_ISR, Math.max(1, kafka.brokers() - 1)))));
         }
         if (minInSync > factor && !kafka.capsMinInSync()) {
-            return Optional.of(Finding.error(
+            return Optional.of(Problem.error(
                     "TOPIC_MIN_ISR",
                     "new topic " + LOG,
                     "%s=%d exceeds %s=%d: transactions may fail".formatted(MIN_ISR, minInSync, FACTOR, factor),

@@ -3,8 +3,8 @@ package io.outboxcdc.operations.doctor;
 import io.outboxcdc.operations.deploy.DeploymentRequest;
 import io.outboxcdc.operations.schema.SchemaCheck;
 import io.outboxcdc.operations.schema.SchemaVersion;
+import io.outboxcdc.pipeline.Problem;
 import io.outboxcdc.pipeline.check.Facts;
-import io.outboxcdc.pipeline.check.finding.Finding;
 import io.outboxcdc.pipeline.connect.ConnectClient;
 import io.outboxcdc.pipeline.kafka.KafkaCluster;
 import io.outboxcdc.pipeline.model.ConnectorSettings;
@@ -55,7 +55,7 @@ public final class UpgradeSteps {
     }
 
     /** Finds nothing once the worker has a plugin with the current defaults. */
-    static List<Finding> ofDeployed(ConnectClient connect, DeploymentRequest deployed) throws InterruptedException {
+    static List<Problem> ofDeployed(ConnectClient connect, DeploymentRequest deployed) throws InterruptedException {
         Optional<SchemaVersion> plugin =
                 SchemaCheck.pluginVersion(connect.get("/connector-plugins?connectorsOnly=false"), deployed.settings());
         if (plugin.isEmpty() || plugin.get().compareTo(CURRENT_DEFAULTS_SINCE) >= 0) {
@@ -64,7 +64,7 @@ public final class UpgradeSteps {
         // The other checks have already reported a source that cannot be read.
         Facts facts = deployed.facts(deployed.settings(), List.of(), Optional::empty, new ArrayList<>());
         UpgradeSteps steps = new UpgradeSteps(deployed.settings());
-        List<Finding> findings = new ArrayList<>(steps.ofSettings(facts.kafka().map(KafkaCluster::topicNames)));
+        List<Problem> findings = new ArrayList<>(steps.ofSettings(facts.kafka().map(KafkaCluster::topicNames)));
         if (facts.database().isPresent()) {
             findings.addAll(steps.ofRows(deployed.database().orElseThrow()));
         }
@@ -72,10 +72,10 @@ public final class UpgradeSteps {
     }
 
     /** Finds the settings whose effect changes. {@code topics} are the cluster's, or empty if they are unknown. */
-    public List<Finding> ofSettings(Optional<Set<String>> topics) {
-        List<Finding> findings = new ArrayList<>();
+    public List<Problem> ofSettings(Optional<Set<String>> topics) {
+        List<Problem> findings = new ArrayList<>();
         if (getsDefault(MESSAGES) && mayPublishMessages(topics)) {
-            findings.add(Finding.warning(
+            findings.add(Problem.warning(
                     MESSAGES,
                     "connector",
                     "after the upgrade, logical messages are dropped unless their prefix is listed",
@@ -83,7 +83,7 @@ public final class UpgradeSteps {
                             + ", including any message.prefix of the router, or set it to (?!), which matches none."));
         }
         if (getsDefault(CONVERSION)) {
-            findings.add(Finding.warning(
+            findings.add(Problem.warning(
                     CONVERSION,
                     "connector",
                     "after the upgrade, a value that cannot be converted fails the task",
@@ -93,7 +93,7 @@ public final class UpgradeSteps {
                 topics.orElse(Set.of()).stream().filter(upgraded::isEventTopic).count();
         for (Router router : upgraded.routers()) {
             if (router.deadLetterTopic().isPresent() && new LaterTransforms(given.raw()).mayMask()) {
-                findings.add(Finding.warning(
+                findings.add(Problem.warning(
                         "dead.letter.unmasked",
                         "router",
                         "after the upgrade, dead letters omit the values that a later transform may mask."
@@ -106,7 +106,7 @@ public final class UpgradeSteps {
                     && !router.stock()
                     && given.text(limit).isEmpty()
                     && eventTopics > MANY_TOPICS) {
-                findings.add(Finding.warning(
+                findings.add(Problem.warning(
                         "route.topic.max.count",
                         "router",
                         "there are " + eventTopics
@@ -118,29 +118,29 @@ public final class UpgradeSteps {
     }
 
     /** Reads the shipped tables for headers that the current schema refuses, which would fail their writers' transactions. */
-    public List<Finding> ofRows(DatabaseAddress database) {
+    public List<Problem> ofRows(DatabaseAddress database) {
         try (Connection connection = database.connect()) {
             return SqlTransactions.rolledBack(connection, () -> reservedHeaders(connection));
         } catch (SQLException e) {
-            return List.of(new Finding(
+            return List.of(new Problem(
                     "NOT_CHECKED",
-                    Finding.Level.INFO,
+                    Problem.Level.INFO,
                     "schema",
                     "cannot tell whether writers set reserved headers: " + SqlErrors.firstLine(e),
                     "Before you apply the schema, check that the router's metric header-collision-total is 0."));
         }
     }
 
-    private List<Finding> reservedHeaders(Connection connection) throws SQLException {
+    private List<Problem> reservedHeaders(Connection connection) throws SQLException {
         Sql.execute(connection, "SET LOCAL statement_timeout = '30s'");
-        List<Finding> findings = new ArrayList<>();
+        List<Problem> findings = new ArrayList<>();
         for (CatalogTable table : new CatalogReader(connection).outboxTables(upgraded)) {
             if (!table.hasRegistry()) {
                 continue;
             }
             for (String header :
                     Sql.texts(connection, RESERVED_HEADERS.formatted(table.id().sql()))) {
-                findings.add(Finding.warning(
+                findings.add(Problem.warning(
                         "HEADER_RESERVED",
                         "table " + table.id().unquoted(),
                         "a writer has set the reserved " + header + ". After the upgrade, that fails its transaction",

@@ -1,9 +1,9 @@
 package io.outboxcdc.operations.doctor;
 
 import io.outboxcdc.operations.deploy.DeploymentRequest;
+import io.outboxcdc.pipeline.Problem;
 import io.outboxcdc.pipeline.check.Checks;
 import io.outboxcdc.pipeline.check.Facts;
-import io.outboxcdc.pipeline.check.finding.Finding;
 import io.outboxcdc.pipeline.model.Pipeline;
 import io.outboxcdc.pipeline.model.SlotNames;
 import io.outboxcdc.pipeline.postgres.catalog.Catalog;
@@ -23,8 +23,8 @@ final class WithoutConnect {
 
     private WithoutConnect() {}
 
-    static List<Finding> check(DeploymentRequest target) throws InterruptedException {
-        List<Finding> findings = new ArrayList<>();
+    static List<Problem> check(DeploymentRequest target) throws InterruptedException {
+        List<Problem> findings = new ArrayList<>();
         Optional<Catalog> server =
                 target.facts(Map.of(), List.of(), Optional::empty, findings).database();
         if (server.isPresent()) {
@@ -35,19 +35,19 @@ final class WithoutConnect {
                     findings.addAll(ofSlot(connection, slot));
                 }
             } catch (SQLException e) {
-                findings.add(Finding.error(
+                findings.add(Problem.error(
                         "DATABASE", "server", "cannot read PostgreSQL: " + e.getMessage(), "Check --jdbc-url."));
             }
         }
         return findings;
     }
 
-    private static List<Finding> ofSlot(Connection connection, String slot) throws SQLException {
+    private static List<Problem> ofSlot(Connection connection, String slot) throws SQLException {
         Pipeline pipeline = Pipeline.withoutConnector(slot, slot);
         List<TableName> tables = new CatalogReader(connection).publishedTables(slot);
         Catalog catalog = new CatalogReader(connection).read(pipeline, tables.toArray(TableName[]::new));
         if (catalog.publication().isEmpty()) {
-            return List.of(Finding.warning(
+            return List.of(Problem.warning(
                     "NOT_CHECKED",
                     "slot " + slot,
                     "there is no publication " + slot + ", but the connector may use another name",

@@ -64,7 +64,7 @@ record DropObstacles(Connection connection, String slot) {
         if (RecoveryPreflight.choseSnapshots(outbox.pipeline())) {
             obstacles.add("the connector would take a snapshot afterwards");
         }
-        new ReplayOrder(connection, outbox).findings(false).forEach(order -> obstacles.add(order.problem()));
+        new ReplayOrder(connection, outbox).findings(false).forEach(order -> obstacles.add(order.cause()));
         new ListSupport(connection, outbox)
                 .obstacleForAnyLogin()
                 .ifPresent(reason -> obstacles.add("a recovery would have to reinsert the rows: " + reason));

@@ -1,6 +1,6 @@
 package io.outboxcdc.operations.recovery;
 
-import io.outboxcdc.pipeline.check.finding.Finding;
+import io.outboxcdc.pipeline.Problem;
 import io.outboxcdc.pipeline.postgres.Sql;
 import io.outboxcdc.sql.TableName;
 
@@ -42,19 +42,19 @@ record RecoveryLogins(Connection connection, TableName outbox) {
                 ELSE format('CREATE ROLE %I LOGIN REPLICATION IN ROLE %I;', regexp_replace(rolname, '_owner$', '') || '_recovery', rolname) END
             FROM outbox JOIN pg_roles r ON r.oid = relowner""";
 
-    Optional<Finding> finding() throws SQLException {
+    Optional<Problem> finding() throws SQLException {
         String object = "table " + outbox.unquoted();
         Optional<List<String>> needed = Sql.first(connection, LOGIN, row -> Sql.array(row, "statements"), outbox.sql());
         if (needed.isEmpty()) {
-            return Optional.of(new Finding(
+            return Optional.of(new Problem(
                     "RECOVERY_LOGIN",
-                    Finding.Level.INFO,
+                    Problem.Level.INFO,
                     object,
                     "only a superuser could recover the slot of " + outbox.unquoted(),
                     Sql.text(connection, CREATE, outbox.sql())));
         }
         return needed.filter(statements -> !statements.isEmpty())
-                .map(statements -> Finding.warning(
+                .map(statements -> Problem.warning(
                         "RECOVERY_LOGIN",
                         object,
                         "the recovery's login lacks privileges that a recovery of " + outbox.unquoted() + " needs",

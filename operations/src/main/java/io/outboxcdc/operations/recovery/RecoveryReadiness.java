@@ -3,7 +3,7 @@ package io.outboxcdc.operations.recovery;
 import io.outboxcdc.delivery.table.MappedTable;
 import io.outboxcdc.delivery.table.OutboxTables;
 import io.outboxcdc.operations.recovery.listing.ListSupport;
-import io.outboxcdc.pipeline.check.finding.Finding;
+import io.outboxcdc.pipeline.Problem;
 import io.outboxcdc.pipeline.model.Pipeline;
 import io.outboxcdc.pipeline.postgres.Sql;
 import io.outboxcdc.pipeline.postgres.table.AuditReading;
@@ -20,7 +20,7 @@ public record RecoveryReadiness(Connection connection, Pipeline pipeline) {
     private static final String NEEDS_OPERATOR = "RECOVERY_NEEDS_OPERATOR";
     private static final String WOULD_REFUSE = "a lost slot would not be recovered unattended, because ";
 
-    public List<Finding> findings() throws SQLException {
+    public List<Problem> findings() throws SQLException {
         OutboxTables outbox = OutboxTables.of(Optional.of(pipeline));
         if (pipeline.routers().isEmpty() || outbox.routed(connection).isEmpty()) {
             return List.of();
@@ -32,7 +32,7 @@ public record RecoveryReadiness(Connection connection, Pipeline pipeline) {
                     "Use pgoutput, and set slot.name and publication.name without a config provider."));
         }
         List<MappedTable> tables = outbox.selected(connection);
-        List<Finding> findings = refusals(outbox.slot(), tables);
+        List<Problem> findings = refusals(outbox.slot(), tables);
         Optional<String> obstacle = new ListSupport(connection, outbox).obstacleForAnyLogin();
         if (obstacle.isPresent()) {
             findings.add(finding(
@@ -48,8 +48,8 @@ public record RecoveryReadiness(Connection connection, Pipeline pipeline) {
         return findings;
     }
 
-    private List<Finding> refusals(String slot, List<MappedTable> tables) throws SQLException {
-        List<Finding> findings = new ArrayList<>();
+    private List<Problem> refusals(String slot, List<MappedTable> tables) throws SQLException {
+        List<Problem> findings = new ArrayList<>();
         for (String loss : new RecoveryRisks(connection, pipeline).possibleLosses(slot, tables, true)) {
             findings.add(
                     finding(
@@ -77,11 +77,11 @@ public record RecoveryReadiness(Connection connection, Pipeline pipeline) {
     }
 
     /** A warning under a WAL limit, where any long outage loses the slot, and otherwise a note. */
-    private Finding finding(String code, String problem, String fix) throws SQLException {
+    private Problem finding(String code, String problem, String fix) throws SQLException {
         boolean limited = Sql.isTrue(connection, "current_setting('max_slot_wal_keep_size') <> '-1'");
-        return new Finding(
+        return new Problem(
                 code,
-                limited ? Finding.Level.WARNING : Finding.Level.INFO,
+                limited ? Problem.Level.WARNING : Problem.Level.INFO,
                 "slot " + pipeline.slot().orElse(""),
                 problem,
                 fix);

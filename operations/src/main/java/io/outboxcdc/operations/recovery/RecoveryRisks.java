@@ -3,9 +3,9 @@ package io.outboxcdc.operations.recovery;
 import io.outboxcdc.delivery.table.MappedTable;
 import io.outboxcdc.operations.slot.OtherChanges;
 import io.outboxcdc.operations.slot.SlotRegistry;
+import io.outboxcdc.pipeline.Problem;
 import io.outboxcdc.pipeline.check.Checks;
 import io.outboxcdc.pipeline.check.Facts;
-import io.outboxcdc.pipeline.check.finding.Finding;
 import io.outboxcdc.pipeline.model.Pipeline;
 import io.outboxcdc.pipeline.postgres.catalog.Catalog;
 import io.outboxcdc.pipeline.postgres.catalog.CatalogReader;
@@ -75,8 +75,8 @@ record RecoveryRisks(Connection connection, Pipeline pipeline) {
     }
 
     /** The rows that a row filter excludes are not events. */
-    private static boolean excludesEvents(Finding finding) {
-        return finding.severity() == Finding.Level.CRITICAL && !finding.code().equals("PUBLICATION_ROW_FILTER");
+    private static boolean excludesEvents(Problem finding) {
+        return finding.level() == Problem.Level.CRITICAL && !finding.code().equals("PUBLICATION_ROW_FILTER");
     }
 
     /**

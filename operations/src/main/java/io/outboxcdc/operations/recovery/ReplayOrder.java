@@ -4,7 +4,7 @@ import io.outboxcdc.delivery.table.MappedTable;
 import io.outboxcdc.delivery.table.OutboxTables;
 import io.outboxcdc.operations.replay.InsertOrder;
 import io.outboxcdc.operations.replay.ReplayQueue;
-import io.outboxcdc.pipeline.check.finding.Finding;
+import io.outboxcdc.pipeline.Problem;
 import io.outboxcdc.pipeline.postgres.Sql;
 import io.outboxcdc.sql.internal.task.RecoveryOption;
 import io.outboxcdc.sql.internal.task.store.OutboxStore;
@@ -31,19 +31,19 @@ public record ReplayOrder(Connection connection, OutboxTables outbox) {
                     + RecoveryOption.WRITERS_LOCK + "=true in the connector.";
 
     /** Warnings, or errors for a new connector of an own table. For the shipped table, the scripts have refused a new pipeline. */
-    public List<Finding> findings(boolean newConnector) throws SQLException {
+    public List<Problem> findings(boolean newConnector) throws SQLException {
         if (Sql.tracksCommitTimes(connection) || outbox.pipeline().routers().isEmpty()) {
             return List.of();
         }
         boolean writersLock = writersLock();
-        List<Finding> findings = new ArrayList<>();
+        List<Problem> findings = new ArrayList<>();
         for (MappedTable table : outbox.selectedIfAny(connection)) {
             InsertOrder order = InsertOrder.of(connection, table).assuming(writersLock);
             if (!order.isProven()) {
                 boolean refused = newConnector && !writersLock && !OutboxTables.hasMaintenance(connection, table.id());
-                findings.add(new Finding(
+                findings.add(new Problem(
                         CODE,
-                        refused ? Finding.Level.ERROR : Finding.Level.WARNING,
+                        refused ? Problem.Level.ERROR : Problem.Level.WARNING,
                         "table " + table.id().unquoted(),
                         order.describe(),
                         writersLock ? InsertOrder.FIX : NEEDS_LOCK));

@@ -42,7 +42,7 @@ final class ServiceReadiness {
             limits = new RecoveryReadiness(connection, target.scope().tables().pipeline())
                     .findings().stream()
                             .filter(finding -> finding.code().matches("RECOVERY_NEEDS_OPERATOR|RECOVERY_ORDER"))
-                            .map(finding -> " [" + finding.code() + "] " + finding.problem() + ".")
+                            .map(finding -> " [" + finding.code() + "] " + finding.cause() + ".")
                             .collect(Collectors.joining());
         }
         nextCheck = System.nanoTime() + (obstacle.isEmpty() ? WHILE_READY : WHILE_BLOCKED).toNanos();

@@ -1,7 +1,7 @@
 package io.outboxcdc.operations.schema;
 
 import com.fasterxml.jackson.databind.JsonNode;
-import io.outboxcdc.pipeline.check.finding.Finding;
+import io.outboxcdc.pipeline.Problem;
 import io.outboxcdc.pipeline.connect.ConnectClient;
 import io.outboxcdc.pipeline.connect.ConnectRestException;
 import io.outboxcdc.pipeline.model.Pipeline;
@@ -35,8 +35,8 @@ public final class SchemaCheck {
     private SchemaCheck() {}
 
     /** Reports nothing for tables that the scripts did not install, or for a connector that does not use the plugin. */
-    public static List<Finding> run(ConnectClient connect, DatabaseAddress database, Map<String, String> settings) {
-        List<Finding> findings = new ArrayList<>();
+    public static List<Problem> run(ConnectClient connect, DatabaseAddress database, Map<String, String> settings) {
+        List<Problem> findings = new ArrayList<>();
         try (Connection connection = database.connect(Map.of("prepareThreshold", "0", "autosave", "always"))) {
             Optional<SchemaVersion> plugin =
                     pluginVersion(connect.get("/connector-plugins?connectorsOnly=false"), settings);
@@ -52,9 +52,9 @@ public final class SchemaCheck {
             }
             connection.rollback();
         } catch (SQLException | ConnectRestException e) {
-            findings.add(new Finding(
+            findings.add(new Problem(
                     "NOT_CHECKED",
-                    Finding.Level.INFO,
+                    Problem.Level.INFO,
                     "schema",
                     "cannot compare the schema's version with the plugin's: " + e.getMessage(),
                     "Run outboxctl schema status as the pipeline's monitor or owner role."));
@@ -80,19 +80,19 @@ public final class SchemaCheck {
         return versions.stream().max(Comparator.naturalOrder());
     }
 
-    static Optional<Finding> compare(Installation schema, SchemaVersion plugin) {
+    static Optional<Problem> compare(Installation schema, SchemaVersion plugin) {
         String object = "table " + schema.table();
         String problem = "the worker's plugin is " + plugin + ", but " + schema;
         return switch (schema.comparedWith(plugin)) {
             case NOT_INSTALLED, CURRENT -> Optional.empty();
             case OUTDATED, INCOMPLETE ->
-                Optional.of(Finding.warning(
+                Optional.of(Problem.warning(
                         CODE,
                         object,
                         problem + ". Safeguards that need the newer schema are inactive",
                         "Run outboxctl schema apply from release " + plugin + "."));
             case NEWER ->
-                Optional.of(Finding.warning(CODE, object, problem, "Upgrade the plugin: see docs/how-to/upgrade.md."));
+                Optional.of(Problem.warning(CODE, object, problem, "Upgrade the plugin: see docs/how-to/upgrade.md."));
         };
     }
 }

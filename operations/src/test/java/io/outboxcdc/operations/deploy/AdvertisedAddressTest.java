@@ -1,6 +1,6 @@
 package io.outboxcdc.operations.deploy;
 
-import io.outboxcdc.pipeline.check.finding.Finding;
+import io.outboxcdc.pipeline.Problem;
 import io.outboxcdc.pipeline.kafka.TopicFollower;
 import io.outboxcdc.pipeline.model.Pipeline;
 import org.apache.kafka.common.message.ApiVersionsResponseData;
@@ -66,7 +66,7 @@ class AdvertisedAddressTest {
 
     @Test
     void deployNamesTheAddressAndDoesNotBlameTheFlag() throws Exception {
-        List<Finding> findings = new ArrayList<>();
+        List<Problem> findings = new ArrayList<>();
 
         assertThat(KafkaReview.read(client, Pipeline.of(Map.of()), findings)).isEmpty();
         assertThat(findings)

@@ -2,9 +2,9 @@ package io.outboxcdc.operations.deploy;
 
 import com.fasterxml.jackson.databind.node.ArrayNode;
 import com.fasterxml.jackson.databind.node.JsonNodeFactory;
+import io.outboxcdc.pipeline.Problem;
 import io.outboxcdc.pipeline.check.Checks;
 import io.outboxcdc.pipeline.check.Facts;
-import io.outboxcdc.pipeline.check.finding.Finding;
 import io.outboxcdc.pipeline.model.Pipeline;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
@@ -37,7 +37,7 @@ class BinlogGuardReviewTest {
         assertThat(review("guard", "2.7.4.Final", version)).isEmpty();
     }
 
-    private static List<Finding> review(String converters, String... versions) {
+    private static List<Problem> review(String converters, String... versions) {
         Pipeline pipeline = Pipeline.of(Map.of(
                 "connector.class", CONNECTOR,
                 "converters", converters,

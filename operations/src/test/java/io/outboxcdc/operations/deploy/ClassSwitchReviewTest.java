@@ -3,7 +3,7 @@ package io.outboxcdc.operations.deploy;
 import com.fasterxml.jackson.databind.node.ArrayNode;
 import com.fasterxml.jackson.databind.node.JsonNodeFactory;
 import com.fasterxml.jackson.databind.node.ObjectNode;
-import io.outboxcdc.pipeline.check.finding.Finding;
+import io.outboxcdc.pipeline.Problem;
 import io.outboxcdc.pipeline.model.Pipeline;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -35,8 +35,8 @@ class ClassSwitchReviewTest {
     void anOlderDebeziumIsRefusedOrGetsAWarning(String version, String code, boolean blocks) {
         assertThat(review(STOCK, OURS, version))
                 .singleElement()
-                .returns(code, Finding::code)
-                .returns(blocks, Finding::blocksDeployment);
+                .returns(code, Problem::code)
+                .returns(blocks, Problem::blocksDeployment);
     }
 
     @ParameterizedTest
@@ -45,7 +45,7 @@ class ClassSwitchReviewTest {
         assertThat(review(STOCK, OURS, version)).isEmpty();
 
         offset.put("messageType", "INSERT");
-        assertThat(review(STOCK, OURS, version)).extracting(Finding::code).containsExactly("SWITCH_DUPLICATES");
+        assertThat(review(STOCK, OURS, version)).extracting(Problem::code).containsExactly("SWITCH_DUPLICATES");
 
         offset.put("lsn_events_processed", 1);
         assertThat(review(STOCK, OURS, version)).isEmpty();
@@ -55,7 +55,7 @@ class ClassSwitchReviewTest {
     void logicalMessagesAreMentionedUnlessTheyAreKept() {
         settings.put("outbox.name", "outbox");
         assertThat(review(STOCK, OURS, "3.8.0.Final"))
-                .extracting(Finding::code)
+                .extracting(Problem::code)
                 .containsExactly("message.prefix.include.list");
 
         settings.put("message.prefix.include.list", "audit");
@@ -69,7 +69,7 @@ class ClassSwitchReviewTest {
         assertThat(review(OURS, OURS, "3.3.2.Final")).isEmpty();
     }
 
-    private List<Finding> review(String running, String next, String version) {
+    private List<Problem> review(String running, String next, String version) {
         ArrayNode plugins = JsonNodeFactory.instance.arrayNode();
         plugins.addObject().put("class", STOCK).put("version", version);
         settings.put("connector.class", next);

@@ -1,6 +1,6 @@
 package io.outboxcdc.operations.deploy;
 
-import io.outboxcdc.pipeline.check.finding.Finding;
+import io.outboxcdc.pipeline.Problem;
 import io.outboxcdc.pipeline.model.Pipeline;
 import org.junit.jupiter.api.Test;
 
@@ -18,7 +18,7 @@ class KafkaReviewTest {
         Properties client = new Properties();
         client.setProperty("bootstrap.servers", "kafka");
 
-        List<Finding> findings = new ArrayList<>();
+        List<Problem> findings = new ArrayList<>();
         assertThat(KafkaReview.read(client, Pipeline.of(Map.of()), findings)).isEmpty();
         assertThat(findings).singleElement().asString().contains("[KAFKA]", "Correct --bootstrap-servers");
     }

@@ -1,6 +1,6 @@
 package io.outboxcdc.operations.deploy;
 
-import io.outboxcdc.pipeline.check.finding.Finding;
+import io.outboxcdc.pipeline.Problem;
 import io.outboxcdc.pipeline.model.Pipeline;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
@@ -31,12 +31,12 @@ class KeyReviewTest {
             name=a                        | transforms.o.table.fields.additional.placement=p:header | ''
             """)
     void onlyAnUpdateThatCanMoveAggregatesIsRefused(String before, String after, String setting) {
-        List<Finding> findings = KeyReview.findings(pipeline(before), pipeline(after), List.of());
+        List<Problem> findings = KeyReview.findings(pipeline(before), pipeline(after), List.of());
 
         assertThat(findings)
                 .allMatch(
                         finding -> finding.blocksDeployment() && finding.code().equals("KEYS_CHANGE"))
-                .extracting(Finding::object)
+                .extracting(Problem::subject)
                 .isEqualTo(setting.isEmpty() ? List.of() : List.of("setting " + setting));
     }
 

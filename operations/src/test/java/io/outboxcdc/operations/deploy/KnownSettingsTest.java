@@ -1,6 +1,6 @@
 package io.outboxcdc.operations.deploy;
 
-import io.outboxcdc.pipeline.check.finding.Finding;
+import io.outboxcdc.pipeline.Problem;
 import io.outboxcdc.pipeline.connect.file.ConnectorFile;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -33,7 +33,7 @@ class KnownSettingsTest {
     @ParameterizedTest
     @MethodSource("shipped")
     void everySettingOfTheShippedFilesIsKnown(Path file) throws IOException {
-        assertThat(Deployment.checkOffline(request(settings(file)))).noneMatch(Finding::blocksDeployment);
+        assertThat(Deployment.checkOffline(request(settings(file)))).noneMatch(Problem::blocksDeployment);
     }
 
     @ParameterizedTest
@@ -47,7 +47,7 @@ class KnownSettingsTest {
         settings.put(misspelt, "x");
 
         assertThat(Deployment.checkOffline(request(settings)))
-                .filteredOn(Finding::blocksDeployment)
+                .filteredOn(Problem::blocksDeployment)
                 .singleElement()
                 .satisfies(
                         problem -> assertThat(problem.toString()).contains(misspelt, "Did you mean " + nearest + "?"));
@@ -60,7 +60,7 @@ class KnownSettingsTest {
         settings.put("offset.flush.interval.ms", millis);
 
         assertThat(Deployment.checkOffline(request(settings)))
-                .filteredOn(Finding::blocksDeployment)
+                .filteredOn(Problem::blocksDeployment)
                 .hasSize(refusals);
     }
 

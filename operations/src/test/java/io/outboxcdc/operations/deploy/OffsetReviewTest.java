@@ -2,8 +2,8 @@ package io.outboxcdc.operations.deploy;
 
 import io.outboxcdc.operations.slot.SlotContext;
 import io.outboxcdc.operations.slot.SlotContext.Server;
+import io.outboxcdc.pipeline.Problem;
 import io.outboxcdc.pipeline.Reading;
-import io.outboxcdc.pipeline.check.finding.Finding;
 import io.outboxcdc.pipeline.connect.ReportedState;
 import io.outboxcdc.pipeline.connect.RunState;
 import io.outboxcdc.pipeline.connect.reader.ConnectorFacts;
@@ -41,7 +41,7 @@ class OffsetReviewTest {
     void anOffsetHasToLieBetweenTheSlotAndTheServersEnd(
             @Nullable String slot, @Nullable String offset, String end, @Nullable String problem) {
         assertThat(problems("outbox", context(slot, offset, end)))
-                .extracting(Finding::code)
+                .extracting(Problem::code)
                 .isEqualTo(Optional.ofNullable(problem).stream().toList());
     }
 
@@ -109,11 +109,11 @@ class OffsetReviewTest {
 
         assertThat(OffsetReview.problems(
                         pipeline, new SlotContext(promoted.server(), promoted.slot(), Optional.of(reader)), 2))
-                .extracting(Finding::code)
+                .extracting(Problem::code)
                 .isEqualTo(Optional.ofNullable(code).stream().toList());
     }
 
-    private static List<Finding> problems(String slot, SlotContext context) {
+    private static List<Problem> problems(String slot, SlotContext context) {
         return OffsetReview.problems(Pipeline.of(Map.of("slot.name", slot)), context, 1);
     }
 

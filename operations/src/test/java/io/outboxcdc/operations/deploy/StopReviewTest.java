@@ -34,7 +34,7 @@ class StopReviewTest {
 
         String found = new StopReview("shop", with(setting, before), hasTask)
                 .ofUpdate(with(setting, after), () -> offsets).stream()
-                        .map(finding -> finding.severity() + " " + finding.code())
+                        .map(finding -> finding.level() + " " + finding.code())
                         .collect(Collectors.joining(", "));
 
         assertThat(found).isEqualTo(expected);

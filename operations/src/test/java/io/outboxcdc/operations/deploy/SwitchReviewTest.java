@@ -1,7 +1,7 @@
 package io.outboxcdc.operations.deploy;
 
 import io.outboxcdc.delivery.topic.EventTopics;
-import io.outboxcdc.pipeline.check.finding.Finding;
+import io.outboxcdc.pipeline.Problem;
 import io.outboxcdc.pipeline.model.Pipeline;
 import org.junit.jupiter.api.Test;
 
@@ -26,9 +26,9 @@ class SwitchReviewTest {
         settings.put("transforms.outbox.table.expand.json.payload", "true");
 
         assertThat(review(STOCK, OURS))
-                .allMatch(finding -> finding.severity() == Finding.Level.WARNING)
+                .allMatch(finding -> finding.level() == Problem.Level.WARNING)
                 .allMatch(finding -> finding.fix().contains(COMPATIBLE + "=true"))
-                .extracting(Finding::code)
+                .extracting(Problem::code)
                 .containsExactlyInAnyOrder(
                         "SWITCH_INVALID_ROWS", "SWITCH_NULL_PAYLOAD", "SWITCH_NULL_KEY", "SWITCH_EXPANSION");
 
@@ -43,16 +43,16 @@ class SwitchReviewTest {
 
         assertThat(review(STOCK, OURS))
                 .isNotEmpty()
-                .allMatch(finding -> finding.problem().contains("filter"));
+                .allMatch(finding -> finding.cause().contains("filter"));
     }
 
     @Test
     void theSizeLimitIsANoteUnlessTheProducerAcceptsLargerRecords() {
         settings.remove(MAX_BYTES);
         assertThat(review(STOCK, OURS))
-                .filteredOn(Finding::code, "SWITCH_RECORD_SIZE")
+                .filteredOn(Problem::code, "SWITCH_RECORD_SIZE")
                 .singleElement()
-                .returns(Finding.Level.INFO, Finding::severity);
+                .returns(Problem.Level.INFO, Problem::level);
 
         settings.put(COMPATIBLE, "true");
         assertThat(review(STOCK, OURS)).isEmpty();
@@ -60,7 +60,7 @@ class SwitchReviewTest {
         settings.put("producer.override.max.request.size", "5000100");
         assertThat(review(STOCK, OURS))
                 .singleElement()
-                .returns(Finding.Level.WARNING, Finding::severity)
+                .returns(Problem.Level.WARNING, Problem::level)
                 .matches(finding -> finding.fix().contains(MAX_BYTES + "=5000000"));
 
         settings.put("producer.override.max.request.size", "500000");
@@ -77,7 +77,7 @@ class SwitchReviewTest {
                 "transforms.rename.type",
                 "org.apache.kafka.connect.transforms.RegexRouter"));
 
-        assertThat(review(STOCK, OURS)).extracting(Finding::code).containsExactly("SWITCH_TOPIC_NAME");
+        assertThat(review(STOCK, OURS)).extracting(Problem::code).containsExactly("SWITCH_TOPIC_NAME");
     }
 
     @Test
@@ -100,7 +100,7 @@ class SwitchReviewTest {
         assertThat(review(OURS, OURS)).isEmpty();
     }
 
-    private List<Finding> review(String running, String next) {
+    private List<Problem> review(String running, String next) {
         return new SwitchReview(pipeline(running), pipeline(next), Optional.empty()).findings(List.of());
     }
 

@@ -1,6 +1,6 @@
 package io.outboxcdc.operations.deploy;
 
-import io.outboxcdc.pipeline.check.finding.Finding;
+import io.outboxcdc.pipeline.Problem;
 import io.outboxcdc.pipeline.connect.ConfigCheck;
 import org.jspecify.annotations.Nullable;
 import org.junit.jupiter.api.Test;
@@ -22,9 +22,9 @@ class WorkerReviewTest {
     void anUnknownSettingIsReportedWithTheNearestName() {
         assertThat(WorkerReview.problems(Map.of("slot.nmae", "x"), new ConfigCheck(KNOWN, Map.of())))
                 .singleElement()
-                .returns("slot.nmae", Finding::code)
-                .returns(true, Finding::blocksDeployment)
-                .extracting(Finding::fix)
+                .returns("slot.nmae", Problem::code)
+                .returns(true, Problem::blocksDeployment)
+                .extracting(Problem::fix)
                 .asString()
                 .contains("Did you mean slot.name?", "--accept slot.nmae");
     }
@@ -53,7 +53,7 @@ class WorkerReviewTest {
             config.providers | none                    | none                            | vault.param.address     |
             """)
     void aSettingThatAPluginMayReadBlocksOnlyAsAMisspelling(
-            String group, String declared, String plugin, String option, Finding.@Nullable Level level) {
+            String group, String declared, String plugin, String option, Problem.@Nullable Level level) {
         String type = switch (group) {
             case "transforms.t", "predicates.p" -> group + ".type";
             case "database" -> "connector.class";
@@ -61,9 +61,9 @@ class WorkerReviewTest {
         };
         ConfigCheck check = new ConfigCheck(Set.of(type, group + "." + declared), Map.of());
 
-        List<Finding> findings = WorkerReview.problems(Map.of(type, plugin, group + "." + option, "x"), check);
+        List<Problem> findings = WorkerReview.problems(Map.of(type, plugin, group + "." + option, "x"), check);
 
-        assertThat(findings).extracting(Finding::severity).isEqualTo(level == null ? List.of() : List.of(level));
+        assertThat(findings).extracting(Problem::level).isEqualTo(level == null ? List.of() : List.of(level));
         assertThat(findings)
                 .filteredOn(finding -> finding.fix().contains("Remove"))
                 .hasSize(plugin.endsWith("OutboxRouter") ? 1 : 0);
@@ -91,7 +91,7 @@ class WorkerReviewTest {
 
         assertThat(WorkerReview.problems(Map.of("database.hostname", "db"), check))
                 .singleElement()
-                .extracting(Finding::fix)
+                .extracting(Problem::fix)
                 .asString()
                 .contains("database.password");
     }
@@ -103,7 +103,7 @@ class WorkerReviewTest {
 
         assertThat(WorkerReview.problems(Map.of("database.hostname", "db"), check))
                 .singleElement()
-                .extracting(Finding::fix)
+                .extracting(Problem::fix)
                 .asString()
                 .contains("database.sslmode");
     }
@@ -115,7 +115,7 @@ class WorkerReviewTest {
 
         assertThat(WorkerReview.problems(Map.of("database.hostname", "db"), check))
                 .singleElement()
-                .extracting(Finding::fix)
+                .extracting(Problem::fix)
                 .asString()
                 .contains("database.sslrootcert");
     }
@@ -131,7 +131,7 @@ class WorkerReviewTest {
 
             assertThat(WorkerReview.problems(Map.of("database.hostname", "db"), check))
                     .singleElement()
-                    .extracting(Finding::fix)
+                    .extracting(Problem::fix)
                     .asString()
                     .contains("max_connections")
                     .doesNotContain("pg_hba.conf");
@@ -146,7 +146,7 @@ class WorkerReviewTest {
 
         assertThat(WorkerReview.problems(Map.of("database.hostname", "${env:HOST}"), check))
                 .singleElement()
-                .extracting(Finding::fix)
+                .extracting(Problem::fix)
                 .asString()
                 .contains("database.password", "database.port", "LOGIN", "pg_hba.conf");
     }
@@ -181,11 +181,11 @@ class WorkerReviewTest {
 
         assertThat(WorkerReview.problems(shipped, older))
                 .singleElement()
-                .returns("lsn.flush.mode", Finding::code)
-                .returns(Finding.Level.WARNING, Finding::severity);
+                .returns("lsn.flush.mode", Problem::code)
+                .returns(Problem.Level.WARNING, Problem::level);
         assertThat(WorkerReview.problems(Map.of("lsn.flush.mode", "manual"), older))
                 .singleElement()
-                .returns(Finding.Level.ERROR, Finding::severity);
+                .returns(Problem.Level.ERROR, Problem::level);
     }
 
     @Test
@@ -197,7 +197,7 @@ class WorkerReviewTest {
                 Map.of("transforms.outbox.type", List.of("Class x.Router not found")));
 
         assertThat(WorkerReview.problems(settings, check))
-                .extracting(Finding::code)
+                .extracting(Problem::code)
                 .containsExactly("transforms.outbox.type");
     }
 
@@ -212,8 +212,8 @@ class WorkerReviewTest {
                         settings.keySet(),
                         Optional.empty()))
                 .hasSize(2)
-                .filteredOn(Finding::blocksDeployment)
-                .extracting(Finding::code)
+                .filteredOn(Problem::blocksDeployment)
+                .extracting(Problem::code)
                 .containsExactly("transforms.outbox.old");
     }
 }

@@ -2,7 +2,7 @@ package io.outboxcdc.operations.deploy;
 
 import com.fasterxml.jackson.databind.node.ArrayNode;
 import com.fasterxml.jackson.databind.node.JsonNodeFactory;
-import io.outboxcdc.pipeline.check.finding.Finding;
+import io.outboxcdc.pipeline.Problem;
 import io.outboxcdc.pipeline.model.Pipeline;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
@@ -36,7 +36,7 @@ class WorkerVersionReviewTest {
         Pipeline pipeline = Pipeline.of(Map.of("connector.class", CONNECTOR));
 
         assertThat(WorkerVersionReview.finding(pipeline.settings(), plugins)
-                        .map(Finding::code)
+                        .map(Problem::code)
                         .orElse(null))
                 .isEqualTo(code);
     }

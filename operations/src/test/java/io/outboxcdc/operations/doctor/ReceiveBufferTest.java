@@ -1,6 +1,6 @@
 package io.outboxcdc.operations.doctor;
 
-import io.outboxcdc.pipeline.check.finding.Finding;
+import io.outboxcdc.pipeline.Problem;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 
@@ -16,6 +16,6 @@ class ReceiveBufferTest {
         assertThat(ReceiveBuffer.evaluate(bytes, Duration.ofMillis(roundTripMillis)).stream())
                 .hasSize(notes)
                 .allMatch(finding -> finding.code().equals("socket.receive.buffer.bytes"))
-                .noneMatch(Finding::blocksDeployment);
+                .noneMatch(Problem::blocksDeployment);
     }
 }

@@ -1,7 +1,7 @@
 package io.outboxcdc.operations.doctor;
 
 import io.outboxcdc.operations.doctor.TransactionSupport.Log;
-import io.outboxcdc.pipeline.check.finding.Finding;
+import io.outboxcdc.pipeline.Problem;
 import io.outboxcdc.pipeline.kafka.KafkaCluster;
 import io.outboxcdc.pipeline.model.ConnectorSettings;
 import org.junit.jupiter.api.Test;
@@ -75,11 +75,11 @@ class TransactionSupportTest {
     }
 
     private static String codes(KafkaCluster kafka, Optional<Log> log) {
-        List<Finding> findings = new TransactionSupport(kafka, log).findings();
+        List<Problem> findings = new TransactionSupport(kafka, log).findings();
         return String.join(
                 ", ",
                 findings.stream()
-                        .map(found -> found.severity() + " " + found.code())
+                        .map(found -> found.level() + " " + found.code())
                         .toList());
     }
 }

@@ -1,6 +1,6 @@
 package io.outboxcdc.operations.doctor;
 
-import io.outboxcdc.pipeline.check.finding.Finding;
+import io.outboxcdc.pipeline.Problem;
 import org.junit.jupiter.api.Test;
 
 import java.util.HashMap;
@@ -38,7 +38,7 @@ class UpgradeStepsTest {
     void unlistedPrefixesAreNamedOnlyIfMessagesMayBePublished() {
         assertThat(codes()).doesNotContain(MESSAGES);
         assertThat(new UpgradeSteps(settings).ofSettings(Optional.empty()))
-                .extracting(Finding::code)
+                .extracting(Problem::code)
                 .contains(MESSAGES);
 
         topics.add("outbox.message");
@@ -83,6 +83,6 @@ class UpgradeStepsTest {
 
     private List<String> codes() {
         return new UpgradeSteps(settings)
-                .ofSettings(Optional.of(topics)).stream().map(Finding::code).toList();
+                .ofSettings(Optional.of(topics)).stream().map(Problem::code).toList();
     }
 }

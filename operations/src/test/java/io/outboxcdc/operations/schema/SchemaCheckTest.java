@@ -2,7 +2,7 @@ package io.outboxcdc.operations.schema;
 
 import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.ObjectMapper;
-import io.outboxcdc.pipeline.check.finding.Finding;
+import io.outboxcdc.pipeline.Problem;
 import io.outboxcdc.sql.TableName;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -23,11 +23,11 @@ class SchemaCheckTest {
     void onlyAnotherMinorVersionIsAWarning(String schema, String plugin, boolean warns) {
         Installation installed = new Installation(TableName.OUTBOX, SchemaVersion.parse(schema), List.of());
 
-        Optional<Finding> finding =
+        Optional<Problem> finding =
                 SchemaCheck.compare(installed, SchemaVersion.parse(plugin).orElseThrow());
 
-        assertThat(finding.map(Finding::severity))
-                .isEqualTo(warns ? Optional.of(Finding.Level.WARNING) : Optional.empty());
+        assertThat(finding.map(Problem::level))
+                .isEqualTo(warns ? Optional.of(Problem.Level.WARNING) : Optional.empty());
     }
 
     @Test

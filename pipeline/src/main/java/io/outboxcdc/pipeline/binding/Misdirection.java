@@ -1,7 +1,7 @@
 package io.outboxcdc.pipeline.binding;
 
+import io.outboxcdc.pipeline.Problem;
 import io.outboxcdc.pipeline.check.Checks;
-import io.outboxcdc.pipeline.check.finding.Finding;
 
 /**
  * Evidence that a program's addresses belong to different pipelines.
@@ -34,9 +34,9 @@ public record Misdirection(Kind kind, String problem, String fix) {
         return Character.toUpperCase(problem.charAt(0)) + problem.substring(1) + ".";
     }
 
-    public Finding finding() {
+    public Problem finding() {
         return kind == Kind.KAFKA
-                ? Finding.error("KAFKA", "brokers", problem, fix)
-                : Finding.error(Checks.OTHER_DATABASE, "server", problem, fix);
+                ? Problem.error("KAFKA", "brokers", problem, fix)
+                : Problem.error(Checks.OTHER_DATABASE, "server", problem, fix);
     }
 }

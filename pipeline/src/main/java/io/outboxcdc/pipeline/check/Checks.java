@@ -1,6 +1,6 @@
 package io.outboxcdc.pipeline.check;
 
-import io.outboxcdc.pipeline.check.finding.Finding;
+import io.outboxcdc.pipeline.Problem;
 import io.outboxcdc.pipeline.model.Pipeline;
 import io.outboxcdc.pipeline.postgres.catalog.Catalog;
 import io.outboxcdc.pipeline.postgres.catalog.CatalogTable;
@@ -28,7 +28,7 @@ public final class Checks {
     private Checks() {}
 
     /** Runs every check for which the facts are known. */
-    public static List<Finding> run(Pipeline pipeline, Facts facts) {
+    public static List<Problem> run(Pipeline pipeline, Facts facts) {
         Findings out = new Findings(new ArrayList<>(), "connector " + facts.name());
         if (pipeline.configured()) {
             new SettingChecks(pipeline, facts, out).run();
@@ -46,7 +46,7 @@ public final class Checks {
     }
 
     /** The checks that apply to a server even without a pipeline. */
-    public static List<Finding> run(ServerSettings server) {
+    public static List<Problem> run(ServerSettings server) {
         Findings out = new Findings(new ArrayList<>(), "server");
         ServerChecks.run(server, /* mayDropSlot= */ false, out);
         return out.all();

@@ -1,6 +1,6 @@
 package io.outboxcdc.pipeline.check;
 
-import io.outboxcdc.pipeline.check.finding.Finding;
+import io.outboxcdc.pipeline.Problem;
 import io.outboxcdc.pipeline.connect.RunState;
 import io.outboxcdc.pipeline.connect.reader.ConnectorFacts;
 import io.outboxcdc.pipeline.model.Destination;
@@ -145,7 +145,7 @@ final class ConnectorChecks {
             boolean known = facts.isDeployedWith(
                     deployed -> sharedTopics(deployed, other.pipeline()).containsAll(shared));
             out.add(
-                    known ? Finding.Level.INFO : Finding.Level.ERROR,
+                    known ? Problem.Level.INFO : Problem.Level.ERROR,
                     route,
                     "connector " + other.name() + " publishes another database's events to " + shared.getFirst()
                             + ": aggregates with the same type and id mix",

@@ -1,6 +1,6 @@
 package io.outboxcdc.pipeline.check;
 
-import io.outboxcdc.pipeline.check.finding.Finding;
+import io.outboxcdc.pipeline.Problem;
 import io.outboxcdc.pipeline.postgres.catalog.ClusterNode;
 import io.outboxcdc.pipeline.postgres.catalog.Patroni;
 import io.outboxcdc.pipeline.postgres.catalog.ReplicationSlot;
@@ -35,10 +35,10 @@ public final class FailoverChecks {
     }
 
     /** Runs the failover checks for a slot. The {@code nodes} are keyed by address, and may include the primary. */
-    public static List<Finding> run(
+    public static List<Problem> run(
             String slot, ClusterNode primary, Map<String, ClusterNode> nodes, Optional<Patroni> patroni) {
         if (primary.inRecovery()) {
-            return List.of(Finding.warning(
+            return List.of(Problem.warning(
                     NOT_CHECKED, "server", "the server is a standby", "Point --jdbc-url at the primary."));
         }
         if (primary.slot().isEmpty()) {

@@ -1,6 +1,6 @@
 package io.outboxcdc.pipeline.check;
 
-import io.outboxcdc.pipeline.check.finding.Finding;
+import io.outboxcdc.pipeline.Problem;
 import io.outboxcdc.pipeline.connect.reader.ConnectorFacts;
 import io.outboxcdc.pipeline.kafka.KafkaAcls;
 import io.outboxcdc.pipeline.kafka.KafkaCluster;
@@ -88,7 +88,7 @@ final class KafkaChecks {
             }
         } else if (!guarded.orElse(false)) {
             out.add(
-                    pipeline.requiresExactlyOnce() ? Finding.Level.WARNING : Finding.Level.INFO,
+                    pipeline.requiresExactlyOnce() ? Problem.Level.WARNING : Problem.Level.INFO,
                     "TRANSACTION_VERSION",
                     "the brokers use transaction.version=2 or later: with exactly-once, a race in the producer's commit can hang the task and duplicate events",
                     guarded.isEmpty()
@@ -109,7 +109,7 @@ final class KafkaChecks {
                         settings.text(MarkerDefect.ACCEPT_OPTION).orElse(""))) {
             boolean transactional = kafka.exactlyOnceWorkers().isPresent() || pipeline.requiresExactlyOnce();
             out.add(
-                    transactional ? Finding.Level.ERROR : Finding.Level.INFO,
+                    transactional ? Problem.Level.ERROR : Problem.Level.INFO,
                     MarkerDefect.CODE,
                     "the brokers run Kafka " + MarkerDefect.minorVersion(kafka.metadataLevel()) + ", and the workers "
                             + (transactional ? "use" : "may use") + " exactly-once: " + MarkerDefect.EFFECT,

@@ -1,6 +1,6 @@
 package io.outboxcdc.pipeline.check;
 
-import io.outboxcdc.pipeline.check.finding.Finding;
+import io.outboxcdc.pipeline.Problem;
 import io.outboxcdc.pipeline.model.Pipeline;
 import io.outboxcdc.pipeline.model.Shard;
 import io.outboxcdc.pipeline.postgres.catalog.Catalog;
@@ -82,7 +82,7 @@ record PublicationChecks(Pipeline pipeline, Facts facts, String name) {
                     && facts.isDeployedWith(
                             deployed -> deployed.excludedBy(table.id()).isPresent());
             out.add(
-                    added ? Finding.Level.WARNING : Finding.Level.CRITICAL,
+                    added ? Problem.Level.WARNING : Problem.Level.CRITICAL,
                     "PUBLICATION_WITHOUT_TABLE",
                     label() + " does not contain " + out.object(),
                     add);
@@ -99,7 +99,7 @@ record PublicationChecks(Pipeline pipeline, Facts facts, String name) {
                             && column.category() == 'D'
                             && filter.equals("(" + Findings.sql(column.name()) + " IS NULL)"));
             out.add(
-                    passesInserts ? Finding.Level.WARNING : Finding.Level.CRITICAL,
+                    passesInserts ? Problem.Level.WARNING : Problem.Level.CRITICAL,
                     "PUBLICATION_ROW_FILTER",
                     problem,
                     readd);

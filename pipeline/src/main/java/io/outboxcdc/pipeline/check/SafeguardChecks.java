@@ -1,6 +1,6 @@
 package io.outboxcdc.pipeline.check;
 
-import io.outboxcdc.pipeline.check.finding.Finding;
+import io.outboxcdc.pipeline.Problem;
 import io.outboxcdc.pipeline.connect.reader.ConnectorFacts;
 import io.outboxcdc.pipeline.model.Pipeline;
 import io.outboxcdc.sql.internal.task.ConnectorOffset;
@@ -28,7 +28,7 @@ final class SafeguardChecks {
         for (Safeguard safeguard : Safeguard.values()) {
             if (off.contains(safeguard)) {
                 out.add(
-                        OF_RUNTIME.contains(safeguard) ? Finding.Level.WARNING : Finding.Level.INFO,
+                        OF_RUNTIME.contains(safeguard) ? Problem.Level.WARNING : Problem.Level.INFO,
                         "SAFEGUARD_OFF",
                         "the task runs without " + safeguard + ", so " + safeguard.consequence(),
                         safeguard.fix());

@@ -1,6 +1,6 @@
 package io.outboxcdc.pipeline.check;
 
-import io.outboxcdc.pipeline.check.finding.Finding;
+import io.outboxcdc.pipeline.Problem;
 import io.outboxcdc.pipeline.model.ConnectorSettings;
 import io.outboxcdc.pipeline.model.Pipeline;
 import io.outboxcdc.pipeline.model.Router;
@@ -76,8 +76,8 @@ record SettingChecks(Pipeline pipeline, Facts facts, Findings out) {
         ConnectorSettings settings = pipeline.settings();
         for (UnsafeSetting unsafe : UnsafeSetting.in(settings.raw())) {
             // A critical finding means that rows are being skipped now.
-            Finding.Level level =
-                    unsafe == UnsafeSetting.SKIPPED_INSERTS ? Finding.Level.CRITICAL : Finding.Level.ERROR;
+            Problem.Level level =
+                    unsafe == UnsafeSetting.SKIPPED_INSERTS ? Problem.Level.CRITICAL : Problem.Level.ERROR;
             out.add(level, unsafe.key, unsafe.problem(settings.raw()), unsafe.fix());
         }
         apply(RULES, settings);

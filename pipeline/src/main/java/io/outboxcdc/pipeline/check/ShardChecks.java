@@ -1,6 +1,6 @@
 package io.outboxcdc.pipeline.check;
 
-import io.outboxcdc.pipeline.check.finding.Finding;
+import io.outboxcdc.pipeline.Problem;
 import io.outboxcdc.pipeline.connect.reader.ConnectorFacts;
 import io.outboxcdc.pipeline.model.ColumnRole;
 import io.outboxcdc.pipeline.model.Pipeline;
@@ -132,7 +132,7 @@ record ShardChecks(Pipeline pipeline, Facts facts, Shard own, Findings out) {
         if (!superset) {
             on(shard)
                     .add(
-                            shard.equals(own) ? Finding.Level.CRITICAL : Finding.Level.ERROR,
+                            shard.equals(own) ? Problem.Level.CRITICAL : Problem.Level.ERROR,
                             ofSibling || filter.equals("false") ? "SHARD_GAP" : "SHARD_FILTER",
                             problem + " instead of " + expected,
                             REAPPLY);

@@ -1,6 +1,6 @@
 package io.outboxcdc.pipeline.check;
 
-import io.outboxcdc.pipeline.check.finding.Finding;
+import io.outboxcdc.pipeline.Problem;
 import io.outboxcdc.pipeline.model.Pipeline;
 import io.outboxcdc.pipeline.postgres.catalog.Catalog;
 import io.outboxcdc.pipeline.postgres.catalog.CatalogTable;
@@ -23,7 +23,7 @@ final class TableChecks {
     static void run(Pipeline pipeline, Catalog catalog, Findings out) {
         String fix = "Correct table.include.list. For a new outbox, run outboxctl schema apply.";
         for (TableName table : catalog.missingTables()) {
-            Finding.Level severity = catalog.tables().isEmpty() ? Finding.Level.CRITICAL : Finding.Level.WARNING;
+            Problem.Level severity = catalog.tables().isEmpty() ? Problem.Level.CRITICAL : Problem.Level.WARNING;
             String problem = "table " + table.unquoted() + " does not exist in database " + catalog.database();
             out.on("table " + table.unquoted()).add(severity, "TABLE_MISSING", problem, fix);
         }
@@ -64,7 +64,7 @@ final class TableChecks {
             boolean unexpected = shipped || others.contains("PUBLIC");
             String roles = String.join(", ", others);
             out.add(
-                    unexpected ? Finding.Level.WARNING : Finding.Level.INFO,
+                    unexpected ? Problem.Level.WARNING : Problem.Level.INFO,
                     "TABLE_GRANTEES",
                     roles + " can read or write events in " + out.object(),
                     unexpected ? revoke(table, shipped, roles) : "Nothing, unless one of these grants is unintended.");

@@ -1,6 +1,6 @@
 package io.outboxcdc.pipeline.check;
 
-import io.outboxcdc.pipeline.check.finding.Finding;
+import io.outboxcdc.pipeline.Problem;
 import io.outboxcdc.pipeline.kafka.KafkaCluster;
 import io.outboxcdc.pipeline.kafka.KafkaCluster.Topic;
 import io.outboxcdc.pipeline.model.ColumnRole;
@@ -65,14 +65,14 @@ record TopicChecks(Pipeline pipeline, String name, Topic topic, boolean exists, 
     }
 
     /** Only the heartbeat topic is certain to get a record. A topic that this login may not see can exist nevertheless. */
-    private static Finding.Level ofMissing(Pipeline pipeline, KafkaCluster kafka, String name) {
+    private static Problem.Level ofMissing(Pipeline pipeline, KafkaCluster kafka, String name) {
         if (name.contains("*")) {
-            return Finding.Level.INFO;
+            return Problem.Level.INFO;
         }
         boolean certain = pipeline.sendsHeartbeats()
                 && pipeline.heartbeatTopic().equals(Optional.of(name))
                 && !kafka.denied().containsKey(name);
-        return certain ? Finding.Level.ERROR : Finding.Level.WARNING;
+        return certain ? Problem.Level.ERROR : Problem.Level.WARNING;
     }
 
     private void check(KafkaCluster kafka) {

@@ -1,6 +1,6 @@
 package io.outboxcdc.pipeline.check;
 
-import io.outboxcdc.pipeline.check.finding.Finding;
+import io.outboxcdc.pipeline.Problem;
 import io.outboxcdc.pipeline.connect.reader.ConnectorFacts;
 import io.outboxcdc.pipeline.model.Pipeline;
 import org.junit.jupiter.api.Test;
@@ -32,13 +32,13 @@ class BinlogChecksTest {
         "heartbeat.interval.ms, 0, WARNING",
         "value.converter.schema.registry.url, http://localhost, WARNING"
     })
-    void anUnsafeSettingGetsAdviceThatApplies(String key, String value, Finding.Level level) {
+    void anUnsafeSettingGetsAdviceThatApplies(String key, String value, Problem.Level level) {
         settings.put(key, value);
 
         assertThat(Checks.run(Pipeline.of(settings), Facts.none("outbox")))
                 .singleElement()
                 .satisfies(finding -> {
-                    assertThat(finding.severity()).isEqualTo(level);
+                    assertThat(finding.level()).isEqualTo(level);
                     assertThat(finding.toString()).doesNotContain("slot", "WAL", "OutboxConnector");
                 });
     }
@@ -60,6 +60,6 @@ class BinlogChecksTest {
                 List.of(ConnectorFacts.assumed(name, deployed.settings().raw())),
                 Optional.empty(),
                 Optional.empty());
-        return Checks.run(pipeline, facts).stream().map(Finding::code).toList();
+        return Checks.run(pipeline, facts).stream().map(Problem::code).toList();
     }
 }

@@ -1,7 +1,7 @@
 package io.outboxcdc.pipeline.check;
 
+import io.outboxcdc.pipeline.Problem;
 import io.outboxcdc.pipeline.Reading;
-import io.outboxcdc.pipeline.check.finding.Finding;
 import io.outboxcdc.pipeline.connect.ReportedState;
 import io.outboxcdc.pipeline.connect.RunState;
 import io.outboxcdc.pipeline.connect.reader.ConnectorFacts;
@@ -61,11 +61,11 @@ class ConnectorChecksTest {
                 running("far", address[0], address[1], address[2], "slot.name=far", "topic.prefix=far", source, route);
 
         assertThat(findings(Shipped.with(address), other))
-                .filteredOn(Finding::blocksDeployment)
-                .extracting(Finding::code)
+                .filteredOn(Problem::blocksDeployment)
+                .extracting(Problem::code)
                 .isEqualTo(refused ? List.of("route.topic.replacement") : List.of());
         assertThat(findings(Shipped.with(address), other, running("outbox", address)))
-                .allMatch(finding -> finding.severity() == Finding.Level.INFO);
+                .allMatch(finding -> finding.level() == Problem.Level.INFO);
     }
 
     @Test
@@ -75,12 +75,12 @@ class ConnectorChecksTest {
         stock.remove("snapshot.mode");
 
         assertThat(findings(Pipeline.of(stock), running("outbox")))
-                .filteredOn(Finding::blocksDeployment)
-                .extracting(Finding::code)
+                .filteredOn(Problem::blocksDeployment)
+                .extracting(Problem::code)
                 .contains("snapshot.mode", "event.converting.failure.handling.mode", "publication.autocreate.mode");
         assertThat(findings(Pipeline.of(stock), ConnectorFacts.assumed("outbox", stock)))
-                .filteredOn(Finding::blocksDeployment)
-                .extracting(Finding::code)
+                .filteredOn(Problem::blocksDeployment)
+                .extracting(Problem::code)
                 .doesNotContain("event.converting.failure.handling.mode", "publication.autocreate.mode");
     }
 
@@ -97,10 +97,10 @@ class ConnectorChecksTest {
         ConnectorFacts shop = running("outbox", "database.dbname=shop");
 
         assertThat(findings(Shipped.with("database.dbname=billing"), shop))
-                .extracting(Finding::code, Finding::blocksDeployment)
+                .extracting(Problem::code, Problem::blocksDeployment)
                 .containsExactly(tuple("CONNECTOR_NAME_TAKEN", true));
         assertThat(findings(Shipped.with("database.dbname=shop", "database.hostname=standby"), shop))
-                .noneMatch(Finding::blocksDeployment);
+                .noneMatch(Problem::blocksDeployment);
     }
 
     @Test
@@ -109,8 +109,8 @@ class ConnectorChecksTest {
 
         assertThat(findings(Shipped.with(settings), running("outbox", settings)))
                 .hasSize(3)
-                .filteredOn(Finding::blocksDeployment)
-                .extracting(Finding::code)
+                .filteredOn(Problem::blocksDeployment)
+                .extracting(Problem::code)
                 .containsExactly("errors.tolerance");
     }
 
@@ -118,7 +118,7 @@ class ConnectorChecksTest {
         return ConnectorFacts.assumed(name, Shipped.with(changes).settings().raw());
     }
 
-    private static List<Finding> findings(Pipeline pipeline, ConnectorFacts... deployed) {
+    private static List<Problem> findings(Pipeline pipeline, ConnectorFacts... deployed) {
         return Checks.run(pipeline, new Facts("outbox", List.of(deployed), Optional.empty(), Optional.empty()));
     }
 }

@@ -1,6 +1,6 @@
 package io.outboxcdc.pipeline.check;
 
-import io.outboxcdc.pipeline.check.finding.Finding;
+import io.outboxcdc.pipeline.Problem;
 import io.outboxcdc.pipeline.connect.reader.ConnectorFacts;
 import io.outboxcdc.pipeline.model.Pipeline;
 import org.junit.jupiter.api.Test;
@@ -70,7 +70,7 @@ class ConverterChecksTest {
 
         ConverterChecks.column(pipeline("key.converter=" + converter), "key", type, out);
 
-        assertThat(out.all()).hasSize(errors).allMatch(Finding::blocksDeployment);
+        assertThat(out.all()).hasSize(errors).allMatch(Problem::blocksDeployment);
     }
 
     @ParameterizedTest
@@ -97,7 +97,7 @@ class ConverterChecksTest {
         ConverterChecks.run(pipeline, facts, out);
         return out.all().stream()
                 .filter(finding -> finding.code().equals(code))
-                .map(finding -> finding.severity().name())
+                .map(finding -> finding.level().name())
                 .sorted()
                 .collect(Collectors.joining(" "));
     }

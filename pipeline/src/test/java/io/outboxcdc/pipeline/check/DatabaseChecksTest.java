@@ -1,6 +1,6 @@
 package io.outboxcdc.pipeline.check;
 
-import io.outboxcdc.pipeline.check.finding.Finding;
+import io.outboxcdc.pipeline.Problem;
 import io.outboxcdc.pipeline.connect.reader.ConnectorFacts;
 import io.outboxcdc.pipeline.model.Pipeline;
 import io.outboxcdc.pipeline.postgres.catalog.Catalog;
@@ -89,14 +89,14 @@ class DatabaseChecksTest {
         for (String change : List.of(
                 "connector.class=io.debezium.connector.postgresql.PostgresConnector", ".message.prefix=outbox")) {
             pipeline = Shipped.with(change);
-            assertThat(findings()).extracting(Finding::code).contains("max_slot_wal_keep_size");
+            assertThat(findings()).extracting(Problem::code).contains("max_slot_wal_keep_size");
         }
 
         pipeline = shipped;
         CatalogTable table = tables.get(0);
         tables = List.of(
                 new CatalogTable(table.relations(), table.columns(), Optional.empty(), false, true, List.of(), false));
-        assertThat(findings()).extracting(Finding::code).containsExactly("max_slot_wal_keep_size");
+        assertThat(findings()).extracting(Problem::code).containsExactly("max_slot_wal_keep_size");
     }
 
     @Test
@@ -115,7 +115,7 @@ class DatabaseChecksTest {
                 .hasToString("[ROLE_WITHOUT_LOGIN] role outbox_cdc cannot log in. To do: ALTER ROLE outbox_cdc LOGIN;");
     }
 
-    private List<Finding> findings() {
+    private List<Problem> findings() {
         Catalog catalog = new Catalog(
                 "shop",
                 "UTF8",
@@ -130,7 +130,7 @@ class DatabaseChecksTest {
     }
 
     private Stream<String> errors() {
-        return findings().stream().filter(Finding::blocksDeployment).map(Finding::code);
+        return findings().stream().filter(Problem::blocksDeployment).map(Problem::code);
     }
 
     private static ServerSettings server(String walLevel, int limit) {

@@ -1,7 +1,7 @@
 package io.outboxcdc.pipeline.check;
 
+import io.outboxcdc.pipeline.Problem;
 import io.outboxcdc.pipeline.Reading;
-import io.outboxcdc.pipeline.check.finding.Finding;
 import io.outboxcdc.pipeline.connect.ReportedState;
 import io.outboxcdc.pipeline.connect.RunState;
 import io.outboxcdc.pipeline.connect.reader.ConnectorFacts;
@@ -35,11 +35,11 @@ class DebeziumVersionChecksTest {
                 pipeline.settings().raw(),
                 Reading.known(Optional.empty()));
 
-        List<Finding> findings =
+        List<Problem> findings =
                 Checks.run(pipeline, new Facts("outbox", List.of(deployed), Optional.empty(), Optional.empty()));
 
         assertThat(findings.stream()
-                        .map(Finding::code)
+                        .map(Problem::code)
                         .filter(code -> code.matches("DEBEZIUM_VERSION|.*socketTimeout"))
                         .sorted()
                         .collect(Collectors.joining(" ")))

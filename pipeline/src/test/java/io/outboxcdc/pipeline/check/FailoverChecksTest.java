@@ -1,7 +1,7 @@
 package io.outboxcdc.pipeline.check;
 
 import com.fasterxml.jackson.databind.ObjectMapper;
-import io.outboxcdc.pipeline.check.finding.Finding;
+import io.outboxcdc.pipeline.Problem;
 import io.outboxcdc.pipeline.postgres.catalog.ClusterNode;
 import io.outboxcdc.pipeline.postgres.catalog.Patroni;
 import io.outboxcdc.pipeline.postgres.catalog.ReplicationSlot;
@@ -38,7 +38,7 @@ class FailoverChecksTest {
         Patroni patroni = new Patroni(version, new ObjectMapper().readTree(config));
 
         assertThat(FailoverChecks.run("outbox", primary, Map.of(), Optional.of(patroni)))
-                .extracting(Finding::code)
+                .extracting(Problem::code)
                 .isEqualTo(drops ? List.of("PATRONI_DROPS_SLOT") : List.of());
     }
 }

@@ -1,7 +1,7 @@
 package io.outboxcdc.pipeline.check;
 
+import io.outboxcdc.pipeline.Problem;
 import io.outboxcdc.pipeline.Reading;
-import io.outboxcdc.pipeline.check.finding.Finding;
 import io.outboxcdc.pipeline.connect.reader.ConnectorFacts;
 import io.outboxcdc.pipeline.kafka.KafkaCluster;
 import io.outboxcdc.pipeline.model.ConnectorSettings;
@@ -43,7 +43,7 @@ class KafkaChecksTest {
     void refusesBrokersThatCanLoseATransactionMarkerUnlessTheDefectIsAccepted(int level, int errors) {
         metadata = level;
 
-        assertThat(findings()).hasSize(errors).allMatch(Finding::blocksDeployment);
+        assertThat(findings()).hasSize(errors).allMatch(Problem::blocksDeployment);
         assertThat(findings("accept.broker.defect=KAFKA_20734")).isEmpty();
     }
 
@@ -62,7 +62,7 @@ class KafkaChecksTest {
         exactlyOnceWorkers = Optional.ofNullable(exactlyOnce);
 
         assertThat(findings("exactly.once.support=requested").stream()
-                        .map(Finding::severity)
+                        .map(Problem::level)
                         .toList())
                 .hasToString(severities);
     }
@@ -87,8 +87,8 @@ class KafkaChecksTest {
 
         assertThat(findings()).isEmpty();
         assertThat(findings("connector.class=PostgresConnector"))
-                .extracting(Finding::code, Finding::severity)
-                .contains(tuple("TRANSACTION_VERSION", Finding.Level.WARNING));
+                .extracting(Problem::code, Problem::level)
+                .contains(tuple("TRANSACTION_VERSION", Problem.Level.WARNING));
     }
 
     @ParameterizedTest
@@ -104,12 +104,12 @@ class KafkaChecksTest {
         "outbox.event.order, message.timestamp.after.max.ms, 1000, TOPIC_TIMESTAMP_LIMIT, WARNING",
         "connect-offsets, segment.bytes, 1073741824, OFFSETS_TOPIC_SEGMENTS, WARNING"
     })
-    void namesTheTopicThatCanRejectRecords(String name, String key, String value, String code, Finding.Level severity) {
+    void namesTheTopicThatCanRejectRecords(String name, String key, String value, String code, Problem.Level severity) {
         topic(name, 3, Map.of(key, value));
         topic("unrelated", 1, Map.of(key, value));
 
         assertThat(findings(".table.field.event.timestamp=created_at"))
-                .extracting(Finding::code, Finding::object, Finding::severity)
+                .extracting(Problem::code, Problem::subject, Problem::level)
                 .containsExactly(tuple(code, "topic " + name, severity));
     }
 
@@ -128,7 +128,7 @@ class KafkaChecksTest {
     @Test
     void theRouterDoesNotKnowTheAgeLimitOfANewOrRenamedTopic() {
         broker.put("log.message.timestamp.before.max.ms", "3600000");
-        assertThat(timestampSeverities()).containsExactly(Finding.Level.WARNING);
+        assertThat(timestampSeverities()).containsExactly(Problem.Level.WARNING);
 
         broker.remove("log.message.timestamp.before.max.ms");
         topic("shop.order", 3, Map.of("message.timestamp.before.max.ms", "3600000"));
@@ -137,15 +137,15 @@ class KafkaChecksTest {
                         "transforms.rename.type=org.apache.kafka.connect.transforms.RegexRouter",
                         "transforms.rename.regex=outbox.event.(.*)",
                         "transforms.rename.replacement=shop.$1"))
-                .containsExactly(Finding.Level.ERROR);
+                .containsExactly(Problem.Level.ERROR);
     }
 
-    private List<Finding.Level> timestampSeverities(String... changes) {
+    private List<Problem.Level> timestampSeverities(String... changes) {
         return findings(Stream.concat(Stream.of(".table.field.event.timestamp=created_at"), Stream.of(changes))
                         .toArray(String[]::new))
                 .stream()
                 .filter(finding -> finding.code().equals("TOPIC_TIMESTAMP_LIMIT"))
-                .map(Finding::severity)
+                .map(Problem::level)
                 .toList();
     }
 
@@ -174,9 +174,9 @@ class KafkaChecksTest {
     void newTopicsInheritTheBrokersLimitUnlessConnectOverridesIt() {
         broker.put("message.max.bytes", "65536");
 
-        assertThat(findings()).extracting(Finding::code).containsOnly("TOPIC_MAX_MESSAGE_BYTES");
+        assertThat(findings()).extracting(Problem::code).containsOnly("TOPIC_MAX_MESSAGE_BYTES");
         assertThat(findings("producer.override.batch.size=262144"))
-                .extracting(Finding::code)
+                .extracting(Problem::code)
                 .containsOnly("TOPIC_MAX_MESSAGE_BYTES", "producer.override.batch.size");
         assertThat(findings("topic.creation.default.max.message.bytes=2000000")).isEmpty();
         assertThat(findings(".max.record.bytes=65436", "producer.override.batch.size=16384"))
@@ -220,7 +220,7 @@ class KafkaChecksTest {
     private List<String> objectsOf(String code, String... changes) {
         return findings(changes).stream()
                 .filter(finding -> finding.code().equals(code))
-                .map(Finding::object)
+                .map(Problem::subject)
                 .toList();
     }
 
@@ -242,7 +242,7 @@ class KafkaChecksTest {
     private Stream<String> blockedByMissingTopic(String... changes) {
         return findings(changes).stream()
                 .filter(finding -> finding.code().equals("TOPIC_MISSING") && finding.blocksDeployment())
-                .map(Finding::object);
+                .map(Problem::subject);
     }
 
     @ParameterizedTest
@@ -260,7 +260,7 @@ class KafkaChecksTest {
         guarded = Optional.ofNullable(state);
 
         assertThat(findings("delivery.guard.required=" + required).stream()
-                        .map(finding -> finding.code() + "=" + finding.severity())
+                        .map(finding -> finding.code() + "=" + finding.level())
                         .sorted()
                         .collect(Collectors.joining(" ")))
                 .isEqualTo(expected);
@@ -272,7 +272,7 @@ class KafkaChecksTest {
         guarded = Optional.empty();
 
         assertThat(findings("exactly.once.support=requested"))
-                .extracting(Finding::code)
+                .extracting(Problem::code)
                 .doesNotContain("TRANSACTION_VERSION");
     }
 
@@ -282,7 +282,7 @@ class KafkaChecksTest {
         KafkaCluster kafka =
                 new KafkaCluster(3, metadata, 2, new ConnectorSettings(broker), names, topics, exactlyOnceWorkers);
 
-        List<Finding> found =
+        List<Problem> found =
                 Checks.run(Shipped.with(change), new Facts("outbox", List.of(), Optional.empty(), Optional.of(kafka)));
 
         assertThat(found)
@@ -307,18 +307,18 @@ class KafkaChecksTest {
         }
         names = topics.keySet();
 
-        List<Finding> found = findings(change).stream()
+        List<Problem> found = findings(change).stream()
                 .filter(finding -> finding.code().equals("PRODUCER_BUFFER"))
                 .toList();
 
-        assertThat(found).hasSize(warns ? 1 : 0).noneMatch(Finding::blocksDeployment);
+        assertThat(found).hasSize(warns ? 1 : 0).noneMatch(Problem::blocksDeployment);
         Stream<String> advice = Pattern.compile("producer[.a-z]+=\\d+")
                 .matcher(found.toString())
                 .results()
                 .map(MatchResult::group);
         Stream<String> kept = Stream.of(change).filter(setting -> !setting.contains("batch.size"));
         assertThat(findings(Stream.concat(kept, advice).toArray(String[]::new)))
-                .extracting(Finding::code)
+                .extracting(Problem::code)
                 .doesNotContain("PRODUCER_BUFFER");
     }
 
@@ -327,7 +327,7 @@ class KafkaChecksTest {
         names = topics.keySet();
     }
 
-    private List<Finding> findings(String... changes) {
+    private List<Problem> findings(String... changes) {
         KafkaCluster kafka = new KafkaCluster(
                 3, metadata, transactions, new ConnectorSettings(broker), names, topics, exactlyOnceWorkers, denied);
         ConnectorFacts deployed = ConnectorFacts.assumed(

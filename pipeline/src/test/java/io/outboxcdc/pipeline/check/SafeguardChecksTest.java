@@ -1,7 +1,7 @@
 package io.outboxcdc.pipeline.check;
 
+import io.outboxcdc.pipeline.Problem;
 import io.outboxcdc.pipeline.Reading;
-import io.outboxcdc.pipeline.check.finding.Finding;
 import io.outboxcdc.pipeline.connect.reader.ConnectorFacts;
 import io.outboxcdc.pipeline.model.Pipeline;
 import io.outboxcdc.sql.internal.task.ConnectorOffset;
@@ -24,7 +24,7 @@ class SafeguardChecksTest {
         "GAP_DETECTION, INFO",
         "KEPT_ROWS, INFO"
     })
-    void namesEachSafeguardThatIsOff(String safeguard, Finding.Level level) {
+    void namesEachSafeguardThatIsOff(String safeguard, Problem.Level level) {
         Pipeline pipeline = Shipped.with();
         ConnectorFacts deployed = ConnectorFacts.assumed(
                         "outbox", pipeline.settings().raw())
@@ -34,7 +34,7 @@ class SafeguardChecksTest {
         assertThat(Checks.run(pipeline, new Facts("outbox", List.of(deployed), Optional.empty(), Optional.empty())))
                 .filteredOn(finding -> finding.code().equals("SAFEGUARD_OFF"))
                 .singleElement()
-                .returns(level, Finding::severity)
+                .returns(level, Problem::level)
                 .asString()
                 .contains(safeguard);
     }

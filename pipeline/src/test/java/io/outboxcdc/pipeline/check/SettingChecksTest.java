@@ -1,6 +1,6 @@
 package io.outboxcdc.pipeline.check;
 
-import io.outboxcdc.pipeline.check.finding.Finding;
+import io.outboxcdc.pipeline.Problem;
 import io.outboxcdc.pipeline.model.Pipeline;
 import io.outboxcdc.sql.internal.task.ConnectorDefaults;
 import org.junit.jupiter.api.Test;
@@ -65,7 +65,7 @@ class SettingChecksTest {
         assertThat(findings(settings)).singleElement().satisfies(finding -> {
             assertThat(finding.blocksDeployment()).isTrue();
             assertThat(finding.code()).isEqualTo(setting);
-            assertThat(finding.problem()).contains(why);
+            assertThat(finding.cause()).contains(why);
             assertThat(finding.toString()).doesNotContain("hunter2");
         });
     }
@@ -87,7 +87,7 @@ class SettingChecksTest {
     })
     void anOutboxIsLeftOutAsDebeziumReadsItsLists(String setting, String value, boolean leftOut) {
         assertThat(Checks.run(Shipped.with("table.include.list=", setting + "=" + value), Facts.none("outbox")))
-                .extracting(Finding::code)
+                .extracting(Problem::code)
                 .isEqualTo(leftOut ? List.of(setting) : List.of());
     }
 
@@ -106,8 +106,8 @@ class SettingChecksTest {
         settings.put("producer.override.enable.idempotence", "true");
 
         assertThat(findings(settings))
-                .filteredOn(Finding::blocksDeployment)
-                .extracting(Finding::code)
+                .filteredOn(Problem::blocksDeployment)
+                .extracting(Problem::code)
                 .isEqualTo(refused ? List.of(key) : List.of());
     }
 
@@ -138,7 +138,7 @@ class SettingChecksTest {
         settings.put("connector.class", name);
         assertThat(findings(settings))
                 .as("the defaults that only OutboxConnector changes")
-                .extracting(Finding::code)
+                .extracting(Problem::code)
                 .contains(
                         "message.prefix.include.list",
                         "publication.autocreate.mode",
@@ -175,7 +175,7 @@ class SettingChecksTest {
 
         settings.put("value.converter", "org.apache.kafka.connect.json.JsonConverter");
         assertThat(findings(settings))
-                .extracting(Finding::code, Finding::blocksDeployment)
+                .extracting(Problem::code, Problem::blocksDeployment)
                 .containsExactly(tuple("value.converter.decimal.format", false));
 
         settings.put("value.converter.decimal.format", "numeric");
@@ -206,7 +206,7 @@ class SettingChecksTest {
 
         ConverterChecks.column(Shipped.with("connector.class=PostgresConnector"), "header", "bytea", out);
         assertThat(out.all())
-                .extracting(Finding::fix)
+                .extracting(Problem::fix)
                 .singleElement()
                 .asString()
                 .contains("SimpleHeaderConverter");
@@ -263,7 +263,7 @@ class SettingChecksTest {
         assertThat(findings(pipeline.settings().raw())).isEmpty();
     }
 
-    private static List<Finding> findings(Map<String, String> settings) {
+    private static List<Problem> findings(Map<String, String> settings) {
         return Checks.run(Pipeline.of(settings), Facts.none("outbox"));
     }
 }

@@ -1,6 +1,6 @@
 package io.outboxcdc.pipeline.check;
 
-import io.outboxcdc.pipeline.check.finding.Finding;
+import io.outboxcdc.pipeline.Problem;
 import io.outboxcdc.pipeline.connect.reader.ConnectorFacts;
 import io.outboxcdc.pipeline.model.Pipeline;
 import io.outboxcdc.pipeline.model.Shard;
@@ -26,8 +26,8 @@ class ShardChecksTest {
         Pipeline shard = Shipped.with("slot.name=outbox_1_of_2", "publication.name=outbox_1_of_2", setting);
 
         assertThat(Checks.run(shard, Facts.none("outbox-1-of-2")))
-                .filteredOn(Finding::blocksDeployment)
-                .extracting(Finding::code)
+                .filteredOn(Problem::blocksDeployment)
+                .extracting(Problem::code)
                 .contains(code);
     }
 
@@ -41,7 +41,7 @@ class ShardChecksTest {
                 Optional.empty());
 
         assertThat(Checks.run(former.ofShard(Shard.of("outbox_1_of_2")), facts))
-                .extracting(Finding::code)
+                .extracting(Problem::code)
                 .contains(Checks.CUTOVER_PENDING);
     }
 }

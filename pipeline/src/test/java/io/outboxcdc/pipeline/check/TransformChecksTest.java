@@ -1,6 +1,6 @@
 package io.outboxcdc.pipeline.check;
 
-import io.outboxcdc.pipeline.check.finding.Finding;
+import io.outboxcdc.pipeline.Problem;
 import io.outboxcdc.pipeline.kafka.KafkaCluster;
 import io.outboxcdc.pipeline.model.ConnectorSettings;
 import io.outboxcdc.pipeline.model.Pipeline;
@@ -52,7 +52,7 @@ class TransformChecksTest {
                 .isEqualTo(events);
         assertThat(String.join(" ", pipeline.deadLetterTopics())).isEqualTo(letters);
         assertThat(findings(pipeline))
-                .extracting(Finding::code)
+                .extracting(Problem::code)
                 .isEqualTo(Stream.ofNullable(code).toList());
     }
 
@@ -61,7 +61,7 @@ class TransformChecksTest {
         String funnel = "type=RegexRouter regex=.* replacement=all";
         assertThat(findings(pipeline("outbox,t", funnel, null)))
                 .singleElement()
-                .extracting(Finding::fix)
+                .extracting(Problem::fix)
                 .asString()
                 .contains("TopicNameMatches");
 
@@ -92,14 +92,14 @@ class TransformChecksTest {
 
     @ParameterizedTest
     @CsvSource({"OutboxConnector, WARNING", "PostgresConnector, ERROR"})
-    void aDroppedSnapshotLosesRowsOnlyWithDebeziumsClass(String connector, Finding.Level severity) {
+    void aDroppedSnapshotLosesRowsOnlyWithDebeziumsClass(String connector, Problem.Level severity) {
         assertThat(findings(Shipped.with("snapshot.mode=initial", "connector.class=" + connector)))
                 .filteredOn(finding -> finding.code().equals("snapshot.mode"))
-                .extracting(Finding::severity)
+                .extracting(Problem::level)
                 .containsExactly(severity);
     }
 
-    private static List<Finding> findings(Pipeline pipeline, String... topics) {
+    private static List<Problem> findings(Pipeline pipeline, String... topics) {
         KafkaCluster kafka = new KafkaCluster(1, 0, 0, new ConnectorSettings(Map.of()), Set.of(topics), Map.of());
         return Checks.run(pipeline, new Facts("outbox", List.of(), Optional.empty(), Optional.of(kafka)));
     }

@@ -6,7 +6,7 @@ import io.outboxcdc.it.fixture.Outboxctl;
 import io.outboxcdc.it.sql.fixture.AuditedDatabase;
 import io.outboxcdc.operations.deploy.DeploymentRequest;
 import io.outboxcdc.operations.doctor.DoctorReport;
-import io.outboxcdc.pipeline.check.finding.Finding;
+import io.outboxcdc.pipeline.Problem;
 import io.outboxcdc.pipeline.deadletter.DeadLetter;
 import io.outboxcdc.pipeline.postgres.DatabaseAddress;
 import io.outboxcdc.pipeline.postgres.Sql;
@@ -62,8 +62,8 @@ class AuditLossIT extends AuditedDatabase {
                         new DeploymentRequest("outbox", connector, Optional.of(address), Optional.empty(), Set.of()))
                 .findings()
                 .stream()
-                .filter(Finding::blocksDeployment)
-                .map(Finding::code)
+                .filter(Problem::blocksDeployment)
+                .map(Problem::code)
                 .toList();
     }
 

@@ -4,9 +4,9 @@ import io.outboxcdc.it.fixture.ConnectorVariant;
 import io.outboxcdc.it.sql.fixture.EachPostgresVersion;
 import io.outboxcdc.it.sql.fixture.PostgresVersion;
 import io.outboxcdc.it.sql.fixture.TestDatabase;
+import io.outboxcdc.pipeline.Problem;
 import io.outboxcdc.pipeline.check.Checks;
 import io.outboxcdc.pipeline.check.Facts;
-import io.outboxcdc.pipeline.check.finding.Finding;
 import io.outboxcdc.pipeline.connect.reader.ConnectorFacts;
 import io.outboxcdc.pipeline.model.Pipeline;
 import io.outboxcdc.pipeline.postgres.catalog.Catalog;
@@ -75,10 +75,10 @@ class DatabaseFindingsIT extends EachPostgresVersion {
                 "CREATE UNLOGGED TABLE outbox (id bigint PRIMARY KEY, aggregate_type int, aggregate_id text,"
                         + " payload jsonb, headers bytea, created_at timestamptz)");
 
-        List<Finding> findings = check(database, SHIPPED);
+        List<Problem> findings = check(database, SHIPPED);
 
         assertThat(findings)
-                .extracting(Finding::code)
+                .extracting(Problem::code)
                 .containsExactly(
                         "TABLE_NOT_LOGGED",
                         "COLUMN_TYPE",
@@ -86,7 +86,7 @@ class DatabaseFindingsIT extends EachPostgresVersion {
                         "COLUMN_TYPE",
                         "PUBLICATION_WITHOUT_TABLE");
         assertThat(findings)
-                .extracting(Finding::problem)
+                .extracting(Problem::cause)
                 .asString()
                 .contains("column aggregate_type ", "event_type", "column headers ");
     }
@@ -146,7 +146,7 @@ class DatabaseFindingsIT extends EachPostgresVersion {
 
         assertThat(check(database, SHIPPED)).singleElement().satisfies(finding -> {
             assertThat(finding.code()).isEqualTo("PUBLICATION_WITHOUT_COLUMN");
-            assertThat(finding.problem()).contains("event_type, headers");
+            assertThat(finding.cause()).contains("event_type, headers");
         });
     }
 
@@ -173,7 +173,7 @@ class DatabaseFindingsIT extends EachPostgresVersion {
             assertThat(stream.isClosed()).isFalse();
             assertThat(check(database, SHIPPED)).singleElement().satisfies(finding -> {
                 assertThat(finding.code()).isEqualTo("SLOT_ACTIVE");
-                assertThat(finding.problem())
+                assertThat(finding.cause())
                         .matches("slot outbox is in use by pid \\d+, role outbox_cdc, application .*");
             });
             ConnectorFacts running =
@@ -208,24 +208,24 @@ class DatabaseFindingsIT extends EachPostgresVersion {
     }
 
     /** The findings about the database, for the shipped connector with the given changes. */
-    private static List<Finding> check(Connection connection, Map<String, String> changes, Facts facts)
+    private static List<Problem> check(Connection connection, Map<String, String> changes, Facts facts)
             throws SQLException {
         Pipeline pipeline = shipped(changes);
         Catalog catalog = new CatalogReader(connection).read(pipeline, new TableName("public", "outbox"));
-        List<Finding> ofTheFile = Checks.run(pipeline, facts);
+        List<Problem> ofTheFile = Checks.run(pipeline, facts);
         return Checks.run(pipeline, facts.with(catalog)).stream()
                 .filter(finding -> !ofTheFile.contains(finding) && !SERVER_ADVICE.contains(finding.code()))
                 .toList();
     }
 
-    private static List<Finding> check(TestDatabase database, Map<String, String> changes) throws SQLException {
+    private static List<Problem> check(TestDatabase database, Map<String, String> changes) throws SQLException {
         try (Connection connection = database.connect()) {
             return check(connection, changes, Facts.none("outbox"));
         }
     }
 
     private static List<String> codes(TestDatabase database, Map<String, String> changes) throws SQLException {
-        return check(database, changes).stream().map(Finding::code).toList();
+        return check(database, changes).stream().map(Problem::code).toList();
     }
 
     private static Pipeline shipped(Map<String, String> changes) {

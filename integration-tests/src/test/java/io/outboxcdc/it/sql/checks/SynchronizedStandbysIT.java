@@ -2,7 +2,7 @@ package io.outboxcdc.it.sql.checks;
 
 import io.outboxcdc.it.sql.fixture.EachPostgresVersion;
 import io.outboxcdc.it.sql.fixture.PostgresVersion;
-import io.outboxcdc.pipeline.check.finding.Finding;
+import io.outboxcdc.pipeline.Problem;
 import io.outboxcdc.pipeline.postgres.DatabaseAddress;
 import io.outboxcdc.pipeline.postgres.slot.SynchronizedStandbys;
 import io.outboxcdc.service.PostgresUrl;
@@ -18,7 +18,7 @@ import static org.junit.jupiter.api.Assumptions.assumeTrue;
 /** A stall is blamed on a standby only if the slot waits for it. */
 class SynchronizedStandbysIT extends EachPostgresVersion {
 
-    private static final Finding STALL = Finding.error("DELIVERY_STALLED", "connector outbox", "no progress", "Check.");
+    private static final Problem STALL = Problem.error("DELIVERY_STALLED", "connector outbox", "no progress", "Check.");
 
     @Test
     void withoutSynchronizedStandbysTheFindingIsUnchanged() throws SQLException {
@@ -37,7 +37,7 @@ class SynchronizedStandbysIT extends EachPostgresVersion {
             await().until(() -> !database.one("SHOW synchronized_standby_slots").isEmpty());
 
             assertThat(explain("outbox").code()).isEqualTo(STALL.code());
-            assertThat(explain("outbox").problem()).contains("standby_down", "synchronized_standby_slots");
+            assertThat(explain("outbox").cause()).contains("standby_down", "synchronized_standby_slots");
             assertThat(explain("plain")).isEqualTo(STALL);
         } finally {
             database.run(
@@ -48,7 +48,7 @@ class SynchronizedStandbysIT extends EachPostgresVersion {
         }
     }
 
-    private Finding explain(String slot) {
+    private Problem explain(String slot) {
         return SynchronizedStandbys.explain(
                 STALL, new DatabaseAddress(PostgresUrl.parse(database.url("outbox_monitor"), Map.of())), slot);
     }

@@ -2,7 +2,7 @@ package io.outboxcdc.it.sql.checks;
 
 import io.outboxcdc.it.sql.fixture.EachPostgresVersion;
 import io.outboxcdc.it.sql.fixture.Upkeep;
-import io.outboxcdc.pipeline.check.finding.Finding;
+import io.outboxcdc.pipeline.Problem;
 import io.outboxcdc.pipeline.postgres.table.TableFindings;
 import io.outboxcdc.sql.SqlScripts;
 import io.outboxcdc.sql.TableName;
@@ -30,9 +30,9 @@ class TableFindingsIT extends EachPostgresVersion {
                 CREATE TABLE tenants_a PARTITION OF tenants FOR VALUES IN ('a') PARTITION BY HASH (statement_id);
                 CREATE TABLE tenants_rest PARTITION OF tenants DEFAULT""");
 
-        assertThat(only("flag", "PARTITION_KEY_MUTABLE").problem()).contains("relayed");
-        assertThat(only("expression", "PARTITION_KEY_MUTABLE").problem()).contains("sentAt");
-        assertThat(only("nested", "PARTITION_KEY_MUTABLE").problem()).contains("status");
+        assertThat(only("flag", "PARTITION_KEY_MUTABLE").cause()).contains("relayed");
+        assertThat(only("expression", "PARTITION_KEY_MUTABLE").cause()).contains("sentAt");
+        assertThat(only("nested", "PARTITION_KEY_MUTABLE").cause()).contains("status");
         assertThat(findings("tenants")).isEmpty();
     }
 
@@ -44,10 +44,10 @@ class TableFindingsIT extends EachPostgresVersion {
 
         database.run(
                 "INSERT INTO outbox_partition (partition_name, range_from, range_to, kept_because) VALUES ('old', now() - interval '10 days', now() - interval '9 days', 'in use')");
-        assertThat(only("outbox", "RETENTION_OVERDUE").problem()).contains("old", "in use");
+        assertThat(only("outbox", "RETENTION_OVERDUE").cause()).contains("old", "in use");
 
         database.run("CALL outbox_maintain()", "CREATE TABLE rest PARTITION OF outbox DEFAULT");
-        assertThat(only("outbox", "PARTITION_DEFAULT").problem()).contains("rest");
+        assertThat(only("outbox", "PARTITION_DEFAULT").cause()).contains("rest");
     }
 
     @Test
@@ -77,16 +77,16 @@ class TableFindingsIT extends EachPostgresVersion {
 
         database.run("UPDATE outbox_upkeep SET retention = '6 days'");
 
-        assertThat(only("outbox", "RETENTION_OVERDUE").object()).isEqualTo("table public.outbox");
+        assertThat(only("outbox", "RETENTION_OVERDUE").subject()).isEqualTo("table public.outbox");
     }
 
-    private Finding only(String table, String code) throws SQLException {
-        List<Finding> findings = findings(table);
-        assertThat(findings).as(findings::toString).extracting(Finding::code).containsExactly(code);
+    private Problem only(String table, String code) throws SQLException {
+        List<Problem> findings = findings(table);
+        assertThat(findings).as(findings::toString).extracting(Problem::code).containsExactly(code);
         return findings.get(0);
     }
 
-    private List<Finding> findings(String table) throws SQLException {
+    private List<Problem> findings(String table) throws SQLException {
         try (Connection connection = database.connect("outbox_monitor")) {
             return TableFindings.read(connection, TableName.parse(table), "outbox");
         }

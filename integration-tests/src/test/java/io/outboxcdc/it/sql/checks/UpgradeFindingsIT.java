@@ -5,7 +5,7 @@ import io.outboxcdc.it.sql.fixture.Events;
 import io.outboxcdc.it.sql.fixture.Recovery;
 import io.outboxcdc.it.sql.schema.SchemaUpgradeIT;
 import io.outboxcdc.operations.doctor.UpgradeSteps;
-import io.outboxcdc.pipeline.check.finding.Finding;
+import io.outboxcdc.pipeline.Problem;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
@@ -63,7 +63,7 @@ class UpgradeFindingsIT extends EachPostgresVersion {
 
     private List<String> codes() {
         return STEPS.ofRows(Recovery.address(database)).stream()
-                .map(Finding::code)
+                .map(Problem::code)
                 .toList();
     }
 

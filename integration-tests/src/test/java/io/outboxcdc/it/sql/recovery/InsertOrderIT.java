@@ -9,7 +9,7 @@ import io.outboxcdc.it.sql.fixture.EachPostgresVersion;
 import io.outboxcdc.it.sql.fixture.Recovery;
 import io.outboxcdc.operations.recovery.ReplayOrder;
 import io.outboxcdc.operations.replay.InsertOrder;
-import io.outboxcdc.pipeline.check.finding.Finding;
+import io.outboxcdc.pipeline.Problem;
 import io.outboxcdc.pipeline.model.Pipeline;
 import io.outboxcdc.pipeline.postgres.Sql;
 import org.junit.jupiter.api.Tag;
@@ -83,9 +83,9 @@ class InsertOrderIT extends EachPostgresVersion {
         createAndWrite(UUID_KEY + ", created_at timestamptz DEFAULT clock_timestamp()");
         assertThat(ordersOfAPlan(Map.of())).singleElement().matches(order -> !order.isProven());
 
-        List<Finding> refusal = ofNewConnector(Map.of());
+        List<Problem> refusal = ofNewConnector(Map.of());
 
-        assertThat(refusal).singleElement().matches(Finding::blocksDeployment);
+        assertThat(refusal).singleElement().matches(Problem::blocksDeployment);
         assertThat(ofNewConnector(
                         new PrintedAdvice("RECOVERY_ORDER", refusal.get(0).fix()).settings()))
                 .isEmpty();
@@ -197,7 +197,7 @@ class InsertOrderIT extends EachPostgresVersion {
         }
     }
 
-    private List<Finding> ofNewConnector(Map<String, String> overrides) throws SQLException {
+    private List<Problem> ofNewConnector(Map<String, String> overrides) throws SQLException {
         try (Connection connection = database.connect()) {
             return new ReplayOrder(connection, connector(overrides)).findings(true);
         }
@@ -212,7 +212,7 @@ class InsertOrderIT extends EachPostgresVersion {
 
     private List<String> doctorsCodes() throws SQLException {
         return RecoveryReadinessIT.findings(database, "postgres", LOCK).stream()
-                .map(Finding::code)
+                .map(Problem::code)
                 .toList();
     }
 }

@@ -6,7 +6,7 @@ import io.outboxcdc.it.sql.fixture.Events;
 import io.outboxcdc.it.sql.fixture.PublicationGuard;
 import io.outboxcdc.it.sql.fixture.TestDatabase;
 import io.outboxcdc.operations.recovery.RecoveryReadiness;
-import io.outboxcdc.pipeline.check.finding.Finding;
+import io.outboxcdc.pipeline.Problem;
 import io.outboxcdc.pipeline.model.Pipeline;
 import io.outboxcdc.pipeline.postgres.Sql;
 import io.outboxcdc.sql.SqlScripts;
@@ -56,7 +56,7 @@ public class RecoveryReadinessIT extends EachPostgresVersion {
 
         database.run(deletion);
 
-        assertThat(findings(Map.of())).extracting(Finding::code).containsExactly("RECOVERY_NEEDS_OPERATOR");
+        assertThat(findings(Map.of())).extracting(Problem::code).containsExactly("RECOVERY_NEEDS_OPERATOR");
         assertThat(findings(ROWS_KEPT)).isEmpty();
     }
 
@@ -87,13 +87,13 @@ public class RecoveryReadinessIT extends EachPostgresVersion {
         database.run(LOGIN);
 
         assertThat(findings(Map.of("snapshot.mode", "when_needed")))
-                .extracting(Finding::code)
+                .extracting(Problem::code)
                 .containsExactly("RECOVERY_NEEDS_OPERATOR");
         assertThat(findings(Map.of("connector.class", "io.debezium.connector.postgresql.PostgresConnector")))
-                .extracting(Finding::code)
+                .extracting(Problem::code)
                 .containsExactly("RECOVERY_NEEDS_OPERATOR", "RECOVERY_REINSERTS");
         database.run("DELETE FROM outbox_slot");
-        assertThat(findings(ROWS_KEPT)).extracting(Finding::code).containsExactly("RECOVERY_NEEDS_OPERATOR");
+        assertThat(findings(ROWS_KEPT)).extracting(Problem::code).containsExactly("RECOVERY_NEEDS_OPERATOR");
     }
 
     @Test
@@ -102,42 +102,42 @@ public class RecoveryReadinessIT extends EachPostgresVersion {
         database.run(LOGIN);
 
         database.run(PublicationGuard.anyway("ALTER PUBLICATION outbox DROP TABLE outbox"));
-        assertThat(findings(Map.of())).extracting(Finding::code).doesNotContain("RECOVERY_REINSERTS");
+        assertThat(findings(Map.of())).extracting(Problem::code).doesNotContain("RECOVERY_REINSERTS");
 
         database.run("CREATE TABLE plain (LIKE outbox, PRIMARY KEY (id))");
         assertThat(findingsOf("public.plain"))
-                .extracting(Finding::code)
+                .extracting(Problem::code)
                 .contains("RECOVERY_NEEDS_OPERATOR")
                 .doesNotContain("RECOVERY_REINSERTS");
 
         database.run("""
                 CREATE TABLE parted (LIKE outbox, PRIMARY KEY (id)) PARTITION BY HASH (id);
                 CREATE TABLE part PARTITION OF parted FOR VALUES WITH (MODULUS 1, REMAINDER 0)""");
-        assertThat(findingsOf("public.parted")).extracting(Finding::code).doesNotContain("RECOVERY_REINSERTS");
+        assertThat(findingsOf("public.parted")).extracting(Problem::code).doesNotContain("RECOVERY_REINSERTS");
         database.run("ALTER PUBLICATION outbox ADD TABLE parted");
-        assertThat(findingsOf("public.parted")).extracting(Finding::code).doesNotContain("RECOVERY_REINSERTS");
+        assertThat(findingsOf("public.parted")).extracting(Problem::code).doesNotContain("RECOVERY_REINSERTS");
         database.run("ALTER PUBLICATION outbox SET (publish_via_partition_root = false)");
-        assertThat(findingsOf("public.parted")).extracting(Finding::code).contains("RECOVERY_REINSERTS");
+        assertThat(findingsOf("public.parted")).extracting(Problem::code).contains("RECOVERY_REINSERTS");
     }
 
-    private List<Finding> findingsOf(String table) throws SQLException {
+    private List<Problem> findingsOf(String table) throws SQLException {
         return findings(Map.of("table.include.list", table, "transforms.outbox.table.include.list", table));
     }
 
     private void applyLoginFix() throws SQLException {
-        List<Finding> findings = findings(Map.of());
-        assertThat(findings).extracting(Finding::code).containsExactly("RECOVERY_LOGIN");
+        List<Problem> findings = findings(Map.of());
+        assertThat(findings).extracting(Problem::code).containsExactly("RECOVERY_LOGIN");
 
         database.run(findings.get(0).fix());
 
         assertThat(findings(Map.of())).isEmpty();
     }
 
-    private List<Finding> findings(Map<String, String> overrides) throws SQLException {
+    private List<Problem> findings(Map<String, String> overrides) throws SQLException {
         return findings(database, "outbox_monitor", overrides);
     }
 
-    public static List<Finding> findings(TestDatabase database, String login, Map<String, String> overrides)
+    public static List<Problem> findings(TestDatabase database, String login, Map<String, String> overrides)
             throws SQLException {
         Map<String, String> settings = ConnectorVariant.shipped("outbox-connector.json");
         settings.putAll(overrides);

@@ -1,9 +1,9 @@
 package io.outboxcdc.it.sql.schema;
 
 import io.outboxcdc.it.sql.fixture.EachPostgresVersion;
+import io.outboxcdc.pipeline.Problem;
 import io.outboxcdc.pipeline.check.Checks;
 import io.outboxcdc.pipeline.check.Facts;
-import io.outboxcdc.pipeline.check.finding.Finding;
 import io.outboxcdc.pipeline.model.ColumnRole;
 import io.outboxcdc.pipeline.model.Pipeline;
 import io.outboxcdc.pipeline.postgres.catalog.CatalogReader;
@@ -214,7 +214,7 @@ class ExistingOutboxIT extends EachPostgresVersion {
             fixes =
                     Checks.run(pipeline, Facts.none("outbox").with(new CatalogReader(connection).read(pipeline)))
                             .stream()
-                            .map(Finding::fix)
+                            .map(Problem::fix)
                             .collect(Collectors.joining(" "));
         }
 
@@ -293,9 +293,9 @@ class ExistingOutboxIT extends EachPostgresVersion {
                                         .matches(
                                                 "snapshot.mode|publication.autocreate.mode|event.converting.failure.handling.mode"))
                 .filter(found -> found.blocksDeployment()
-                        || (found.severity() == Finding.Level.WARNING
-                                && !found.object().matches("server|connector .*")))
-                .map(found -> found.severity() + " " + found.code() + " " + found.object())
+                        || (found.level() == Problem.Level.WARNING
+                                && !found.subject().matches("server|connector .*")))
+                .map(found -> found.level() + " " + found.code() + " " + found.subject())
                 .toList();
     }
 }

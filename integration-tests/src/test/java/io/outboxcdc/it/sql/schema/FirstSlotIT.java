@@ -7,7 +7,7 @@ import io.outboxcdc.it.sql.fixture.EachPostgresVersion;
 import io.outboxcdc.it.sql.fixture.Events;
 import io.outboxcdc.it.sql.fixture.TestServer;
 import io.outboxcdc.it.sql.recovery.RecoveryReadinessIT;
-import io.outboxcdc.pipeline.check.finding.Finding;
+import io.outboxcdc.pipeline.Problem;
 import io.outboxcdc.sql.SqlScripts;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
@@ -143,7 +143,7 @@ class FirstSlotIT extends EachPostgresVersion {
 
     private List<String> doctorsCodes() throws SQLException {
         return RecoveryReadinessIT.findings(database, "outbox_monitor", Map.of()).stream()
-                .map(Finding::code)
+                .map(Problem::code)
                 .toList();
     }
 

@@ -1,6 +1,6 @@
 package io.outboxcdc.pipeline.connect.offset;
 
-import io.outboxcdc.pipeline.check.finding.Finding;
+import io.outboxcdc.pipeline.Problem;
 import io.outboxcdc.sql.internal.task.ConnectorOffset;
 import io.outboxcdc.sql.internal.task.Lsn;
 import io.outboxcdc.sql.internal.task.OffsetKey;
@@ -23,8 +23,8 @@ public record Divergence(Lsn from, Lsn to, Instant at) {
                 .flatMap(from -> offset.lsn(OffsetKey.ABANDONED_TO).map(to -> new Divergence(from, to, at)));
     }
 
-    public Finding finding(String connector) {
-        return Finding.warning(
+    public Problem finding(String connector) {
+        return Problem.warning(
                 "HISTORY_DIVERGED",
                 "connector " + connector,
                 "at " + at.truncatedTo(ChronoUnit.SECONDS) + ", connector " + connector + " went back from " + to

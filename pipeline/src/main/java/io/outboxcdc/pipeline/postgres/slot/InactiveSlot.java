@@ -1,7 +1,7 @@
 package io.outboxcdc.pipeline.postgres.slot;
 
+import io.outboxcdc.pipeline.Problem;
 import io.outboxcdc.pipeline.Words;
-import io.outboxcdc.pipeline.check.finding.Finding;
 
 /** A permanent slot of a primary that no client reads. */
 public record InactiveSlot(String name, long retainedBytes) {
@@ -11,10 +11,10 @@ public record InactiveSlot(String name, long retainedBytes) {
         return retainedBytes > 16 << 20;
     }
 
-    public Finding finding() {
+    public Problem finding() {
         // One reading cannot tell an abandoned slot from a batch reader's. Without --confirm, the command only
         // previews.
-        return Finding.warning(
+        return Problem.warning(
                 "SLOT_UNUSED",
                 "slot " + name,
                 "slot " + name + " has no client, and retains " + Words.bytes(retainedBytes) + " of WAL",

@@ -1,7 +1,7 @@
 package io.outboxcdc.pipeline.postgres.slot;
 
+import io.outboxcdc.pipeline.Problem;
 import io.outboxcdc.pipeline.Reading;
-import io.outboxcdc.pipeline.check.finding.Finding;
 import io.outboxcdc.pipeline.postgres.DatabaseAddress;
 import io.outboxcdc.pipeline.postgres.Sql;
 import io.outboxcdc.pipeline.postgres.SqlErrors;
@@ -44,7 +44,7 @@ public final class InactiveSlots {
     }
 
     /** Warnings about the slots that pass the filter; none if the database is unavailable, which the caller reports itself. */
-    public static List<Finding> findings(
+    public static List<Problem> findings(
             DatabaseAddress database, Collection<String> except, Predicate<InactiveSlot> filter) {
         return read(database, except).value().orElse(List.of()).stream()
                 .filter(filter)

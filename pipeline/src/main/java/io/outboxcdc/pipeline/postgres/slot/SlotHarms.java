@@ -1,6 +1,6 @@
 package io.outboxcdc.pipeline.postgres.slot;
 
-import io.outboxcdc.pipeline.check.finding.Finding;
+import io.outboxcdc.pipeline.Problem;
 import io.outboxcdc.pipeline.postgres.Sql;
 import io.outboxcdc.pipeline.postgres.StandbyNames;
 import io.outboxcdc.pipeline.postgres.slot.SynchronousCommits.Sender;
@@ -59,7 +59,7 @@ public record SlotHarms(SynchronousCommits commits, List<VacuumHorizon> horizons
     }
 
     /** The findings for a server that a connector reads, or is about to. */
-    public List<Finding> findings() {
+    public List<Problem> findings() {
         return Stream.concat(
                         commits.finding().stream(),
                         horizons.stream().filter(VacuumHorizon::isOld).map(VacuumHorizon::finding))

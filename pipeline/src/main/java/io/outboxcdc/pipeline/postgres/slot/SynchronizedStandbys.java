@@ -1,6 +1,6 @@
 package io.outboxcdc.pipeline.postgres.slot;
 
-import io.outboxcdc.pipeline.check.finding.Finding;
+import io.outboxcdc.pipeline.Problem;
 import io.outboxcdc.pipeline.postgres.DatabaseAddress;
 import io.outboxcdc.pipeline.postgres.Sql;
 
@@ -29,7 +29,7 @@ public final class SynchronizedStandbys {
     }
 
     /** Adds the cause and its fix to a finding that the slot does not deliver, if it waits for a standby. */
-    public static Finding explain(Finding stall, DatabaseAddress database, String slot) {
+    public static Problem explain(Problem stall, DatabaseAddress database, String slot) {
         try (Connection connection = database.connect()) {
             List<String> down = unavailable(connection, slot);
             if (down.isEmpty() && !Sql.isTrue(connection, WAITING, slot)) {
@@ -38,10 +38,10 @@ public final class SynchronizedStandbys {
             String standby = down.isEmpty()
                     ? "a standby in synchronized_standby_slots that is not receiving WAL"
                     : String.join(", ", down) + " in synchronized_standby_slots, which no standby is reading";
-            return new Finding(
+            return new Problem(
                     stall.code(),
-                    stall.severity(),
-                    stall.object(),
+                    stall.level(),
+                    stall.subject(),
                     "slot " + slot + " delivers nothing, because it waits for " + standby,
                     "Start or repair that standby, or remove it from the setting and reload.");
         } catch (SQLException e) {

@@ -1,9 +1,9 @@
 package io.outboxcdc.pipeline.postgres.slot;
 
+import io.outboxcdc.pipeline.Problem;
 import io.outboxcdc.pipeline.Words;
 import io.outboxcdc.pipeline.check.finding.DestructiveStep;
 import io.outboxcdc.pipeline.check.finding.Evidence;
-import io.outboxcdc.pipeline.check.finding.Finding;
 import io.outboxcdc.pipeline.postgres.StandbyNames;
 
 import java.util.List;
@@ -61,15 +61,15 @@ public record SynchronousCommits(
     }
 
     /** An error only if commits wait, or will, for a connector. Deploying one makes no other delay worse. */
-    public Optional<Finding> finding() {
+    public Optional<Problem> finding() {
         if (!names.matches(StandbyNames.CONNECTOR)) {
-            return delay().map(found -> Finding.warning(SETTING, "server", found.cause(), found.step()));
+            return delay().map(found -> Problem.warning(SETTING, "server", found.cause(), found.step()));
         }
         String risk = SETTING + " also matches the connector, so commits to any table %s wait for its offset flushes";
-        return Optional.of(delay().map(found -> Finding.error(SETTING, "server", found.cause(), found.step()))
+        return Optional.of(delay().map(found -> Problem.error(SETTING, "server", found.cause(), found.step()))
                 .orElseGet(() -> byDefault && standbys().size() < names.required()
-                        ? Finding.error(SETTING, "server", risk.formatted("will"), nameTheStandbys())
-                        : Finding.warning(SETTING, "server", risk.formatted("can"), nameTheStandbys())));
+                        ? Problem.error(SETTING, "server", risk.formatted("will"), nameTheStandbys())
+                        : Problem.warning(SETTING, "server", risk.formatted("can"), nameTheStandbys())));
     }
 
     private Optional<Delay> waitFor(String who, Predicate<Sender> kind) {

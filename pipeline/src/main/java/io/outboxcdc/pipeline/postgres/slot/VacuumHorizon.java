@@ -1,8 +1,8 @@
 package io.outboxcdc.pipeline.postgres.slot;
 
+import io.outboxcdc.pipeline.Problem;
 import io.outboxcdc.pipeline.check.finding.DestructiveStep;
 import io.outboxcdc.pipeline.check.finding.Evidence;
-import io.outboxcdc.pipeline.check.finding.Finding;
 
 import java.util.Optional;
 
@@ -58,7 +58,7 @@ public record VacuumHorizon(String slot, boolean logical, boolean active, long x
                 : Optional.of(new DestructiveStep(Evidence.nearWraparound()).dropStandbySlot(slot));
     }
 
-    Finding finding() {
-        return Finding.warning("SLOT_BLOCKS_VACUUM", "slot " + slot, cause(), step());
+    Problem finding() {
+        return Problem.warning("SLOT_BLOCKS_VACUUM", "slot " + slot, cause(), step());
     }
 }

@@ -1,8 +1,8 @@
 package io.outboxcdc.pipeline.postgres.table;
 
+import io.outboxcdc.pipeline.Problem;
 import io.outboxcdc.pipeline.Words;
 import io.outboxcdc.pipeline.check.finding.CommandHints;
-import io.outboxcdc.pipeline.check.finding.Finding;
 import io.outboxcdc.pipeline.model.Shard;
 
 import java.util.ArrayList;
@@ -16,17 +16,17 @@ public final class AuditAdvice {
     private AuditAdvice() {}
 
     /** The findings for {@code doctor}. */
-    public static List<Finding> findings(AuditFacts audit, Shard shard, String connector) {
-        List<Finding> findings = new ArrayList<>();
+    public static List<Problem> findings(AuditFacts audit, Shard shard, String connector) {
+        List<Problem> findings = new ArrayList<>();
         if (audit.missing().count() > 0) {
             findings.add(missing(audit, shard, connector));
         }
         unverified(audit, shard, connector).ifPresent(findings::add);
         audit.progress()
                 .filter(AuditFacts.Progress::doubtful)
-                .ifPresent(progress -> findings.add(new Finding(
+                .ifPresent(progress -> findings.add(new Problem(
                         "EVENTS_NOT_AUDITABLE",
-                        Finding.Level.INFO,
+                        Problem.Level.INFO,
                         "slot " + shard.base(),
                         "the audit cannot tell whether " + Words.count(progress.notAuditable(), "absent event")
                                 + " were delivered: " + progress.doubt(),
@@ -34,10 +34,10 @@ public final class AuditAdvice {
         return findings;
     }
 
-    public static Optional<Finding> unverified(AuditFacts audit, Shard shard, String connector) {
+    public static Optional<Problem> unverified(AuditFacts audit, Shard shard, String connector) {
         return Optional.of(audit.unverified())
                 .filter(kept -> kept.count() > 0)
-                .map(kept -> Finding.warning(
+                .map(kept -> Problem.warning(
                         "EVENTS_UNVERIFIED",
                         "slot " + shard.base(),
                         "retention keeps the rows of " + kept.describe(),
@@ -45,13 +45,13 @@ public final class AuditAdvice {
                                 + ", then replay or accept them."));
     }
 
-    public static Finding missing(AuditFacts audit, Shard shard, String connector) {
+    public static Problem missing(AuditFacts audit, Shard shard, String connector) {
         String repair = shard.all().stream()
                 .map(each ->
                         shard.isPartial() ? each.connector(Shard.of(connector).base()) : connector)
                 .map(name -> "outboxctl slot recover" + CommandHints.option("--connector", name))
                 .collect(Collectors.joining("; "));
-        return Finding.error(
+        return Problem.error(
                 "EVENTS_MISSING",
                 "slot " + shard.base(),
                 "Kafka lacks " + audit.missing().describe("event"),

@@ -1,6 +1,6 @@
 package io.outboxcdc.pipeline.postgres.table;
 
-import io.outboxcdc.pipeline.check.finding.Finding;
+import io.outboxcdc.pipeline.Problem;
 import io.outboxcdc.pipeline.postgres.Sql;
 import io.outboxcdc.sql.TableName;
 
@@ -55,9 +55,9 @@ final class PartitionMoveCheck {
 
     private PartitionMoveCheck() {}
 
-    static List<Finding> run(Connection connection, TableName outbox) throws SQLException {
+    static List<Problem> run(Connection connection, TableName outbox) throws SQLException {
         String table = "table " + outbox.unquoted();
-        List<Finding> findings = new ArrayList<>();
+        List<Problem> findings = new ArrayList<>();
         for (KeyColumn column : Sql.list(
                 connection,
                 KEY_COLUMNS,
@@ -65,7 +65,7 @@ final class PartitionMoveCheck {
                 outbox.schema(),
                 outbox.table())) {
             if (column.tracksProgress()) {
-                findings.add(Finding.warning(
+                findings.add(Problem.warning(
                         "PARTITION_KEY_MUTABLE",
                         table,
                         table + " is partitioned by " + column.name()
@@ -77,7 +77,7 @@ final class PartitionMoveCheck {
         List<String> defaults = Sql.texts(connection, DEFAULT_PARTITIONS, outbox.schema(), outbox.table());
         if (!defaults.isEmpty()) {
             findings.add(
-                    Finding.warning(
+                    Problem.warning(
                             "PARTITION_DEFAULT",
                             table,
                             table + " has the default partition " + defaults.get(0)

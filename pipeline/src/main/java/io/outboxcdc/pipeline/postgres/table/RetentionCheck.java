@@ -1,6 +1,6 @@
 package io.outboxcdc.pipeline.postgres.table;
 
-import io.outboxcdc.pipeline.check.finding.Finding;
+import io.outboxcdc.pipeline.Problem;
 import io.outboxcdc.pipeline.model.Shard;
 import io.outboxcdc.pipeline.postgres.Sql;
 import io.outboxcdc.pipeline.postgres.catalog.CatalogReader;
@@ -51,7 +51,7 @@ public record RetentionCheck(Connection connection, TableName outbox) {
     private record RegisteredSlot(String name, String problem) {}
 
     /** Returns the findings. It omits faults of {@code slot} and its shards, which have their own findings and alerts. */
-    List<Finding> run(String slot) throws SQLException {
+    List<Problem> run(String slot) throws SQLException {
         if (!OutboxStore.open(connection, outbox).canRead(SLOT, UPKEEP)) {
             return List.of();
         }
@@ -65,21 +65,21 @@ public record RetentionCheck(Connection connection, TableName outbox) {
                     "SET outbox.slot_name = " + Sql.literal(slot) + ", then apply sql/50_grants.sql."));
         }
         List<String> own = Shard.of(slot).all().stream().map(Shard::slot).toList();
-        List<Finding> blockers = registered.stream()
+        List<Problem> blockers = registered.stream()
                 .filter(other -> !other.problem.isEmpty() && !own.contains(other.name))
                 .map(this::blockedBy)
                 .toList();
         if (!blockers.isEmpty()) {
             return blockers;
         }
-        Optional<Finding> unaudited = missingAudit();
+        Optional<Problem> unaudited = missingAudit();
         return unaudited.isPresent()
                 ? List.of(unaudited.get())
                 : oldestOverdue().stream().map(this::overdue).toList();
     }
 
     /** A finding if expired rows wait for an audit that is not running. */
-    public Optional<Finding> missingAudit() throws SQLException {
+    public Optional<Problem> missingAudit() throws SQLException {
         String function = outbox.related("lacks_audit").sql() + "()";
         if (!Sql.isTrue(connection, "has_function_privilege(to_regprocedure(?), 'EXECUTE')", function)) {
             return Optional.empty();
@@ -97,7 +97,7 @@ public record RetentionCheck(Connection connection, TableName outbox) {
                 : List.of();
     }
 
-    private Finding blockedBy(RegisteredSlot slot) {
+    private Problem blockedBy(RegisteredSlot slot) {
         return blocked(
                 "the registered slot " + slot.name + " " + slot.problem,
                 "If a connector of this database needs that slot, follow docs/how-to/recover-and-fail-over.md#recover-a-slot. If it is retired, or this"
@@ -105,16 +105,16 @@ public record RetentionCheck(Connection connection, TableName outbox) {
                         + Sql.literal(slot.name) + ";");
     }
 
-    private Finding blocked(String cause, String fix) {
-        return Finding.warning(
+    private Problem blocked(String cause, String fix) {
+        return Problem.warning(
                 "RETENTION_BLOCKED",
                 "table " + outbox.unquoted(),
                 "retention removes nothing from " + outbox.unquoted() + ", because " + cause,
                 fix);
     }
 
-    private Finding overdue(String oldest) {
-        return Finding.warning(
+    private Problem overdue(String oldest) {
+        return Problem.warning(
                 "RETENTION_OVERDUE",
                 "table " + outbox.unquoted(),
                 "table " + outbox.unquoted() + " still has " + oldest + ", which expired over a day ago",

@@ -1,7 +1,7 @@
 package io.outboxcdc.pipeline.postgres.table;
 
+import io.outboxcdc.pipeline.Problem;
 import io.outboxcdc.pipeline.check.finding.CommandHints;
-import io.outboxcdc.pipeline.check.finding.Finding;
 import io.outboxcdc.pipeline.postgres.Sql;
 import io.outboxcdc.sql.TableName;
 import io.outboxcdc.sql.internal.task.store.OutboxStore;
@@ -87,7 +87,7 @@ public final class SupportingTables {
         return List.copyOf(missing);
     }
 
-    static Optional<Finding> check(Connection connection, TableName outbox) throws SQLException {
+    static Optional<Problem> check(Connection connection, TableName outbox) throws SQLException {
         List<String> names = missing(connection, outbox).stream()
                 .map(each -> each.table().table())
                 .toList();
@@ -97,7 +97,7 @@ public final class SupportingTables {
         String settings = names.contains(UPKEEP.nameBeside(outbox))
                 ? String.join("", Sql.texts(connection, PARTITION_BY, outbox.sql()))
                 : "";
-        return Optional.of(Finding.error(
+        return Optional.of(Problem.error(
                 CODE,
                 "table " + outbox.unquoted(),
                 "supporting tables of " + outbox.unquoted() + " were dropped, so the safeguards that use them are off: "

@@ -1,6 +1,6 @@
 package io.outboxcdc.pipeline.postgres.table;
 
-import io.outboxcdc.pipeline.check.finding.Finding;
+import io.outboxcdc.pipeline.Problem;
 import io.outboxcdc.pipeline.postgres.SqlErrors;
 import io.outboxcdc.pipeline.postgres.catalog.CatalogReader;
 import io.outboxcdc.sql.TableName;
@@ -16,8 +16,8 @@ public final class TableFindings {
     private TableFindings() {}
 
     /** Checks an outbox's supporting tables, partitioning and retention. An SQL error becomes an informational finding. */
-    public static List<Finding> read(Connection connection, TableName outbox, String slot) {
-        List<Finding> findings = new ArrayList<>();
+    public static List<Problem> read(Connection connection, TableName outbox, String slot) {
+        List<Problem> findings = new ArrayList<>();
         try {
             SupportingTables.check(connection, outbox).ifPresent(findings::add);
             if (!new CatalogReader(connection).isOfRelay(outbox)) {
@@ -25,9 +25,9 @@ public final class TableFindings {
                 findings.addAll(new RetentionCheck(connection, outbox).run(slot));
             }
         } catch (SQLException e) {
-            findings.add(new Finding(
+            findings.add(new Problem(
                     "NOT_CHECKED",
-                    Finding.Level.INFO,
+                    Problem.Level.INFO,
                     "table " + outbox.unquoted(),
                     "cannot check the partitioning and retention of " + outbox.unquoted() + ": "
                             + SqlErrors.firstLine(e),

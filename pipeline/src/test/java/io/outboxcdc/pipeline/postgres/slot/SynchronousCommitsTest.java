@@ -53,7 +53,7 @@ class SynchronousCommitsTest {
                         .toList());
 
         assertThat(commits.delay().isPresent()).isEqualTo(delayed);
-        assertThat(commits.finding().map(found -> found.severity().name()).orElse("none"))
+        assertThat(commits.finding().map(found -> found.level().name()).orElse("none"))
                 .isEqualTo(severity);
     }
 

@@ -1,6 +1,6 @@
 package io.outboxcdc.pipeline.postgres.slot;
 
-import io.outboxcdc.pipeline.check.finding.Finding;
+import io.outboxcdc.pipeline.Problem;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
@@ -20,8 +20,8 @@ class VacuumHorizonTest {
                         new VacuumHorizon("db2", false, true, 1_600_000_000, 10),
                         new VacuumHorizon("etl", true, false, 0, 60_000_000)));
 
-        assertThat(harms.findings()).extracting(Finding::object).containsExactly("slot db2", "slot etl");
-        assertThat(harms.findings()).noneMatch(Finding::blocksDeployment);
+        assertThat(harms.findings()).extracting(Problem::subject).containsExactly("slot db2", "slot etl");
+        assertThat(harms.findings()).noneMatch(Problem::blocksDeployment);
     }
 
     @ParameterizedTest
