@@ -1,4 +1,4 @@
-# Generated from io.outboxcdc.monitor.incident.Fault. docker-compose.yml uses this file, and shows alerts only in the web UI.
+# Generated from io.outboxcdc.health.alert.Fault. docker-compose.yml uses this file, and shows alerts only in the web UI.
 # To send them, add an integration such as slack_configs to each receiver.
 route:
   receiver: page

@@ -265,7 +265,9 @@ public final class SlotMonitor implements AutoCloseable {
         measurements.addAll(recoveryServices.measure(healthSample));
         measurements.addAll(notifier.measure());
         List<Alert> alerts = engine.evaluate(
-                now, measurements, guards.explain(details.of(healthSample, measurements, upkeep.counts())));
+                now,
+                measurements,
+                guards.explain(details.of(healthSample, measurements, upkeep.counts(), unresolved.parkedInboxes())));
         List<AlertCondition> conditions = AlertCondition.of(
                 healthSample,
                 measurements,

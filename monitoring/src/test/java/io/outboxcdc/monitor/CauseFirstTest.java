@@ -169,6 +169,39 @@ class CauseFirstTest {
     }
 
     @Test
+    void aTransactionThatDelaysTheRecoveryIsNotified() {
+        Optional<ServiceReport> running = Optional.of(new ServiceReport(ServiceReport.Activity.RECOVERING, ""));
+        watch(1, lostSlot(running));
+
+        watch(
+                3,
+                TestSamples.of(healthy()
+                        .registered(0)
+                        .inactive()
+                        .walStatus("lost")
+                        .recoveryService(running)
+                        .writer(90)));
+
+        assertThat(notification().sequence()).isEqualTo(2);
+        assertThat(firstLine()).containsSubsequence("Next: ", "recovery must wait", "pid 4711 (billing)");
+    }
+
+    @Test
+    void aRunningRecoveryGivesTheHeadlineItsProgress() throws IOException {
+        watch(1, TestSamples.of(healthy().recovered(120, 500)));
+
+        assertThat(page().at("/slots/0/root_cause").asText()).contains("recovery", "120 of 500");
+    }
+
+    @Test
+    void anUnreadableKafkaHasItsStepBeforeItsAlertFires() throws IOException {
+        disabled.addAll(AlertRule.names());
+        watch(1, TestSamples.of(healthy().kafkaDown().offsetUnreadable()));
+
+        assertThat(page().at("/slots/0/problem/fix").asText()).startsWith("Check the brokers");
+    }
+
+    @Test
     void aRecoveryThatNeedsKafkaLeadsToKafka() throws Exception {
         watch(
                 1,

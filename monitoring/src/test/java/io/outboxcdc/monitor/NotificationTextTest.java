@@ -1,13 +1,13 @@
 package io.outboxcdc.monitor;
 
 import io.outboxcdc.health.alert.AlertRule;
+import io.outboxcdc.health.alert.Diagnosis;
 import io.outboxcdc.health.metric.Measurement;
 import io.outboxcdc.health.sample.HealthSample;
 import io.outboxcdc.health.state.Forecast;
 import io.outboxcdc.health.state.SampleBuilder;
 import io.outboxcdc.monitor.alert.Alert;
 import io.outboxcdc.monitor.alert.AlertEngine;
-import io.outboxcdc.monitor.alert.Diagnosis;
 import io.outboxcdc.monitor.incident.Incident;
 import io.outboxcdc.monitor.incident.Incidents;
 import io.outboxcdc.monitor.incident.SlotDependencies;
@@ -86,7 +86,7 @@ class NotificationTextTest {
     }
 
     @Test
-    void withSecondsLeftAHigherLimitPrecedesTheStepOfAnOutage() {
+    void withSecondsLeftAHigherLimitJoinsTheStepOfAnOutage() {
         SampleBuilder nearLimit = healthy()
                 .inactive()
                 .kafkaDown()
@@ -137,7 +137,17 @@ class NotificationTextTest {
                 .containsSubsequence("WAL disk", "slot outbox", "40 min", "Next: ", "Get the connector running")
                 .doesNotContain("pg_sleep", "ALTER SYSTEM", "too little room");
         assertThat(text(AlertRule.DISK_FULL_IN_MINUTES, filling, diskFullIn(90)))
-                .containsSubsequence("90 s", "Next: Add space");
+                .containsSubsequence("90 s", "Next: Get the connector running", "Add space");
+    }
+
+    @Test
+    void withMinutesLeftTheStepOfTheCauseStillComesFirst() {
+        SampleBuilder paused = healthy().connector("PAUSED", "PAUSED").retained(90 * MB);
+
+        assertThat(text(AlertRule.DISK_FULL_IN_MINUTES, paused.disk(50 * GB, 102 * MB), diskFullIn(90)))
+                .containsSubsequence("is paused", "Next: ", "outboxctl resume", "Add space");
+        assertThat(text(AlertRule.SLOT_LOST_SOON, paused.slotLimit(100 * MB), slotLostIn(37)))
+                .containsSubsequence("is paused", "Next: ", "outboxctl resume", "ALTER SYSTEM");
     }
 
     @Test

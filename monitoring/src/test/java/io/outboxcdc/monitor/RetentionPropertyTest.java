@@ -9,6 +9,7 @@ import io.outboxcdc.health.sample.Evaluator;
 import io.outboxcdc.health.sample.HealthSample;
 import io.outboxcdc.health.sample.Sampler;
 import io.outboxcdc.health.sample.SlotStatus;
+import io.outboxcdc.health.state.ConnectorView;
 import io.outboxcdc.health.state.Observation;
 import io.outboxcdc.health.state.OpenWriter;
 import io.outboxcdc.health.state.SampleBuilder;
@@ -120,7 +121,7 @@ class RetentionPropertyTest {
                         sample.expected().as(kind), sample.connector(), sample.connectorFacts(), sample.kafka())
                 : new Evaluator.Input(
                         ExpectedSlot.discovered("shop", "outbox").as(kind),
-                        Optional.empty(),
+                        new ConnectorView.NotWatched(),
                         Optional.empty(),
                         Optional.empty());
     }

@@ -1,6 +1,7 @@
 package io.outboxcdc.monitor;
 
 import io.outboxcdc.health.alert.AlertRule;
+import io.outboxcdc.health.alert.Diagnosis;
 import io.outboxcdc.health.read.DatabaseTarget;
 import io.outboxcdc.health.sample.Evaluator;
 import io.outboxcdc.health.sample.HealthSample;
@@ -10,7 +11,6 @@ import io.outboxcdc.health.state.Observation;
 import io.outboxcdc.health.state.SampleBuilder;
 import io.outboxcdc.health.state.Thresholds;
 import io.outboxcdc.health.verdict.HealthReport;
-import io.outboxcdc.monitor.alert.Diagnosis;
 import io.outboxcdc.monitor.serve.Histories;
 import io.outboxcdc.monitor.serve.TestPages;
 import io.outboxcdc.monitor.serve.Trends;

@@ -1,6 +1,7 @@
 package io.outboxcdc.monitor;
 
 import io.outboxcdc.health.alert.AlertRule;
+import io.outboxcdc.health.alert.Diagnosis;
 import io.outboxcdc.health.metric.Measurement;
 import io.outboxcdc.health.metric.Metric;
 import io.outboxcdc.health.sample.HealthSample;
@@ -63,6 +64,39 @@ class StoredIncidentsTest {
         });
         assertThat(saved.receivers())
                 .containsEntry("webhook", new NotificationQueue.Saved<>(Map.of(page.key(), page.reason()), List.of()));
+    }
+
+    @Test
+    void aRewordedCauseIsNotSentAgainButALaterCauseIs() {
+        StateFile.State state = new StateFile(StoredStateTest.FIXTURES.resolve("0.8.0/monitor-state-incident.json"))
+                .read()
+                .orElseThrow();
+        AlertEngine engine = new AlertEngine(new AlertEngine.Settings(Duration.ofMinutes(1), Map.of(), Set.of()));
+        engine.restore(state.alerts(), Duration.ofMinutes(1));
+        List<Measurement> measured =
+                TestSamples.measure(TestSamples.of(healthy().inactive().taskFailure("refused")));
+        String told = state.receivers().get("log").told().get("OutboxTaskFailed{cluster=main, connector=outbox}");
+        List<String> reasons = new ArrayList<>();
+
+        for (int minute = 1; minute <= 6; minute++) {
+            String wording = minute <= 3 ? "the same cause in new words" : "another cause";
+            AlertEngine.Details details = new AlertEngine.Details() {
+                @Override
+                public Diagnosis of(AlertRule rule, Map<String, String> labels, boolean ended) {
+                    return Diagnosis.NONE;
+                }
+
+                @Override
+                public String reason(AlertRule rule, Map<String, String> labels) {
+                    return wording;
+                }
+            };
+            engine.evaluate(state.written().orElseThrow().plusSeconds(60L * minute), measured, details).stream()
+                    .filter(alert -> alert.rule() == AlertRule.TASK_FAILED)
+                    .forEach(alert -> reasons.add(alert.reason()));
+        }
+
+        assertThat(reasons).containsExactly(told, told, told, told, "another cause", "another cause");
     }
 
     /** That release kept the disk and the stopped connector in two incidents, and saved no headroom. The job's runs move the forecast. */

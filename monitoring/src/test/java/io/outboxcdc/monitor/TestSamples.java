@@ -47,7 +47,7 @@ public final class TestSamples {
                 OptionalDouble.empty());
     }
 
-    private static HealthSample of(Observation observation, Forecast forecast, OptionalDouble diskFullSeconds) {
+    static HealthSample of(Observation observation, Forecast forecast, OptionalDouble diskFullSeconds) {
         Measures measures = new Measures(
                 observation.slot(), 0, 0, 0, new TimeLag(0, false), 0, 0, OptionalDouble.empty(), forecast, 0);
         SlotStatus slot = new SlotStatus(

@@ -1,6 +1,8 @@
 package io.outboxcdc.monitor;
 
 import io.outboxcdc.health.alert.AlertRule;
+import io.outboxcdc.health.alert.Causes;
+import io.outboxcdc.health.alert.Diagnosis;
 import io.outboxcdc.health.alert.MeasurementIndex;
 import io.outboxcdc.health.alert.Subject;
 import io.outboxcdc.health.metric.KafkaHistory;
@@ -9,8 +11,6 @@ import io.outboxcdc.health.sample.HealthSample;
 import io.outboxcdc.health.state.SampleBuilder;
 import io.outboxcdc.health.verdict.Health;
 import io.outboxcdc.health.verdict.Stage;
-import io.outboxcdc.monitor.alert.Causes;
-import io.outboxcdc.monitor.alert.Diagnosis;
 import io.outboxcdc.pipeline.Reading;
 import io.outboxcdc.pipeline.binding.Misdirection;
 import org.junit.jupiter.api.Test;
@@ -21,8 +21,8 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
 
+import static io.outboxcdc.health.alert.Diagnosis.Kind.STEP;
 import static io.outboxcdc.health.state.SampleBuilder.healthy;
-import static io.outboxcdc.monitor.alert.Diagnosis.Kind.STEP;
 import static org.assertj.core.api.Assertions.assertThat;
 
 /** A wrong address in the monitor's configuration is reported as that, and not as a fault of the pipeline. */

@@ -168,9 +168,9 @@ public final class PostgresReader implements AutoCloseable {
         for (ExpectedSlot slot : target.slots()) {
             OutboxFacts known = outboxes.get(slot.slot());
             if (known != null) {
-                outboxes.put(
-                        slot.slot(),
-                        known.with(new TableReading(open, slot.slot()).inserts(publications.tables(slot))));
+                TableReading reading = new TableReading(open, slot.slot());
+                List<TableName> tables = publications.tables(slot);
+                outboxes.put(slot.slot(), known.with(reading.inserts(tables), reading.deletion(tables)));
             }
         }
     }

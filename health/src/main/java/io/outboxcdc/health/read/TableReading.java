@@ -28,6 +28,10 @@ record TableReading(Connection connection, String slot) {
     /** The default in {@code sql/25_upkeep.sql}. */
     private static final double MAKE_AHEAD_SECONDS = 7 * 86_400;
 
+    private static final String MAY_CALL =
+            "SELECT coalesce(has_function_privilege(to_regprocedure(?), 'EXECUTE'), false)";
+    private static final String DELETION = "SELECT reason FROM %s(?::name, false) AS reason WHERE reason IS NOT NULL";
+
     /** The outbox or one of its partitions. */
     private record Relation(Optional<Partition> partition, long rows, long bytes) {}
 
@@ -47,7 +51,8 @@ record TableReading(Connection connection, String slot) {
                 first.makeAheadSeconds(),
                 Optional.of(inserts(tables)),
                 all.stream().flatMap(facts -> facts.findings().stream()).toList(),
-                first.serverOffsets());
+                first.serverOffsets(),
+                deletion(tables));
     }
 
     /** Cheap enough for every sample, and waits for no lock. */
@@ -58,6 +63,26 @@ record TableReading(Connection connection, String slot) {
                     .orElse(0L);
         }
         return new InsertCount(rows, System.currentTimeMillis());
+    }
+
+    /** What the outboxes have recorded of deletions; see {@code sql/24_deletions.sql}. It waits for no lock on an outbox. */
+    Optional<String> deletion(List<TableName> tables) {
+        for (TableName table : tables) {
+            String function = table.related("deleted_events").sql();
+            try {
+                Optional<String> reason = Sql.isTrue(connection, MAY_CALL, function + "(name, boolean)")
+                        ? Sql.texts(connection, DELETION.formatted(function), slot).stream()
+                                .findFirst()
+                        : Optional.empty();
+                if (reason.isPresent()) {
+                    return reason;
+                }
+            } catch (SQLException e) {
+                // A schema that is locked or closed to this role must not make the server count as unreadable.
+                return Optional.empty();
+            }
+        }
+        return Optional.empty();
     }
 
     static boolean hasServerOffsets(Connection connection, TableName outbox) throws SQLException {
@@ -80,7 +105,8 @@ record TableReading(Connection connection, String slot) {
                 ahead.isEmpty() ? MAKE_AHEAD_SECONDS : makeAhead(OutboxStore.probe(connection, table, UPKEEP)),
                 Optional.empty(),
                 TableFindings.read(connection, table, slot),
-                hasServerOffsets(connection, table));
+                hasServerOffsets(connection, table),
+                Optional.empty());
     }
 
     private static Relation relation(ResultSet row) throws SQLException {

@@ -1,6 +1,7 @@
 package io.outboxcdc.health.sample;
 
 import io.outboxcdc.health.read.DatabaseTarget;
+import io.outboxcdc.health.state.ConnectorView;
 import io.outboxcdc.health.state.Forecast;
 import io.outboxcdc.health.state.KafkaFacts;
 import io.outboxcdc.health.state.Observation;
@@ -46,14 +47,14 @@ public final class Evaluator {
     /** A slot to evaluate, and what is known of its connector. See {@link Observation} for the components. */
     public record Input(
             ExpectedSlot slot,
-            Optional<Reading<Optional<ConnectorFacts>>> connector,
+            ConnectorView connector,
             Optional<ConnectorFacts> lastKnown,
             Optional<Reading<KafkaFacts>> kafka,
             Optional<Misdirection> misdirection) {
 
         public Input(
                 ExpectedSlot slot,
-                Optional<Reading<Optional<ConnectorFacts>>> connector,
+                ConnectorView connector,
                 Optional<ConnectorFacts> lastKnown,
                 Optional<Reading<KafkaFacts>> kafka) {
             this(slot, connector, lastKnown, kafka, Optional.empty());
@@ -169,10 +170,7 @@ public final class Evaluator {
     private Observation observe(
             Instant now, SlotTrack slot, Reading<ServerFacts> reading, Optional<Lsn> head, Input input) {
         ServerTrack server = server(input.slot().database());
-        Optional<ConnectorOffset> offset = input.connector()
-                .flatMap(Reading::value)
-                .flatMap(found -> found)
-                .flatMap(ConnectorFacts::storedOffset);
+        Optional<ConnectorOffset> offset = input.connector().facts().flatMap(ConnectorFacts::storedOffset);
         Optional<SlotFacts> found = reading.value().flatMap(known -> known.slot(input.slot()));
         server.promotion().ifPresent(promotion -> slot.promoted(now, promotion));
         Cadence cadence = slot.cadence(input.lastKnown(), offset);

@@ -142,6 +142,22 @@ public record HealthSample(
                 .toList();
     }
 
+    /** Whether an alert with these labels is about the slot, its connector, its database or its cluster. */
+    public static boolean isAbout(Map<String, String> labels, ExpectedSlot slot) {
+        return labels.containsKey("database")
+                ? slot.database().equals(labels.get("database"))
+                        && slot.slot().equals(labels.getOrDefault("slot", slot.slot()))
+                : slot.connector()
+                        .filter(connector -> connector.cluster().equals(labels.get("cluster"))
+                                && connector.name().equals(labels.getOrDefault("connector", connector.name())))
+                        .isPresent();
+    }
+
+    /** An alert's slot, or else all slots of its database or Connect cluster. */
+    public Stream<SlotStatus> slotsAbout(Map<String, String> labels) {
+        return slots.stream().filter(slot -> isAbout(labels, slot.expected()));
+    }
+
     public Optional<SlotStatus> slot(@Nullable String database, @Nullable String name) {
         return slotsOf(database).stream()
                 .filter(each -> each.expected().slot().equals(name))

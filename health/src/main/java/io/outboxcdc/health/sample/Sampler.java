@@ -3,6 +3,7 @@ package io.outboxcdc.health.sample;
 import io.outboxcdc.health.read.DatabaseTarget;
 import io.outboxcdc.health.sample.HealthSample.ClusterStatus;
 import io.outboxcdc.health.sample.HealthSample.DatabaseStatus;
+import io.outboxcdc.health.state.ConnectorView;
 import io.outboxcdc.health.state.KafkaFacts;
 import io.outboxcdc.health.state.Observation;
 import io.outboxcdc.health.state.Preflight;
@@ -15,7 +16,6 @@ import io.outboxcdc.pipeline.Reading;
 import io.outboxcdc.pipeline.binding.Misdirection;
 import io.outboxcdc.pipeline.check.Checks;
 import io.outboxcdc.pipeline.check.Facts;
-import io.outboxcdc.pipeline.connect.reader.ConnectorFacts;
 import io.outboxcdc.pipeline.connect.reader.SlotPosition;
 import io.outboxcdc.pipeline.connect.reader.SlotPosition.Outlook;
 import io.outboxcdc.pipeline.model.ExpectedSlot;
@@ -221,21 +221,19 @@ public final class Sampler {
     private Evaluator.Input input(
             ExpectedSlot slot, Map<String, ClusterStatus> clusters, Misdirections wrong, Instant now) {
         if (slot.connector().isEmpty()) {
-            return new Evaluator.Input(slot, Optional.empty(), Optional.empty(), Optional.empty());
+            return new Evaluator.Input(slot, new ConnectorView.NotWatched(), Optional.empty(), Optional.empty());
         }
         ConnectorRef connector = slot.connector().get();
         Misdirection foreign = wrong.connectors().get(connector);
         if (foreign != null) {
             return new Evaluator.Input(
                     slot,
-                    Optional.of(Reading.unknown(foreign.message())),
+                    new ConnectorView.Unreachable(foreign.message()),
                     Optional.empty(),
                     Optional.empty(),
                     Optional.of(foreign));
         }
         ClusterStatus cluster = Objects.requireNonNull(clusters.get(connector.cluster()));
-        Reading<Optional<ConnectorFacts>> current =
-                cluster.reading().map(all -> Optional.ofNullable(all.get(connector.name())));
         Duration ahead = clockOffsets.getOrDefault(slot.database(), Duration.ZERO);
         Optional<Reading<KafkaFacts>> kafka = cluster.kafkaOf(connector.name())
                 .filter(any -> !wrong.kafka().containsKey(connector))
@@ -243,7 +241,7 @@ public final class Sampler {
                 .map(reading -> reading.map(topics -> heartbeats.convert(slot.key(), topics, now, ahead)));
         return new Evaluator.Input(
                 slot,
-                Optional.of(current),
+                ConnectorView.of(cluster.reading(), connector.name()),
                 identity.ownConnector(slot),
                 kafka,
                 Optional.ofNullable(wrong.kafka().get(connector)));

@@ -1,6 +1,5 @@
 package io.outboxcdc.health.state;
 
-import io.outboxcdc.pipeline.Reading;
 import io.outboxcdc.pipeline.check.finding.ExclusionSteps;
 import io.outboxcdc.pipeline.connect.ReportedState;
 import io.outboxcdc.pipeline.connect.reader.ConnectorFacts;
@@ -36,7 +35,7 @@ final class ConnectorCauses {
                             ? "it is " + sample.reported().connector()
                             : whyNothingIsConfirmed(sample));
         }
-        if (sample.connector().isEmpty()) {
+        if (!sample.connector().isWatched()) {
             return new Inactivity("no client is connected");
         }
         if (sample.otherSlot().isPresent()) {
@@ -80,10 +79,7 @@ final class ConnectorCauses {
         if (sample.reported().awaitsWorker()) {
             return ReportedState.AWAIT_WORKER;
         }
-        boolean deleted = sample.connector()
-                .flatMap(Reading::value)
-                .filter(Optional::isEmpty)
-                .isPresent();
+        boolean deleted = sample.connector() instanceof ConnectorView.Absent;
         return deleted
                 ? start + " Run outboxctl deploy. If the pipeline is retired, outboxctl slot drop "
                         + sample.expected().slot() + " shows what dropping its slot would lose."
@@ -103,7 +99,7 @@ final class ConnectorCauses {
         return new StateFinding(
                 finding.state(),
                 finding.cause() + "; but " + state.whyNotRunning(name(sample)),
-                finding.remedy().after(next));
+                Steps.after(next, finding.steps()));
     }
 
     private static String why(String name, ConnectorFacts connector) {

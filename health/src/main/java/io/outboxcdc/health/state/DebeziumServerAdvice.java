@@ -12,11 +12,11 @@ public final class DebeziumServerAdvice {
         String check = "Check the broker, and that Debezium Server is running; then read its log.";
         return switch (finding.state()) {
             case MISSING, LOST, OFFSET_GAP ->
-                finding.with(new Remedy(sample.serverChange().isPresent() ? finding.next() + " " + RECOVER : RECOVER));
+                finding.with(Steps.of(sample.serverChange().isPresent() ? finding.next() + " " + RECOVER : RECOVER));
             case INACTIVE, STALLED_DOWNSTREAM, BACKPRESSURE ->
-                sample.beingDecoded() ? finding : finding.with(new Remedy(check));
+                sample.beingDecoded() ? finding : finding.with(Steps.of(check));
             case PUBLICATION_BROKEN ->
-                finding.with(new Remedy("Stop Debezium Server. "
+                finding.with(Steps.of("Stop Debezium Server. "
                         + sample.publication().map(PublicationFacts::fixes).orElse("") + " " + RECOVER));
             default -> finding;
         };

@@ -74,7 +74,7 @@ public record Mismatch(Optional<Gap> gap, Optional<Ahead> ahead, boolean readerM
 
     /** The mismatches of a sample, and the earlier ones that it does not refute. */
     static Mismatch of(Observation sample, Mismatch before) {
-        if (sample.connector().isEmpty()) {
+        if (!sample.connector().isWatched()) {
             return new Mismatch(
                     recreationGap(sample, before), Optional.empty(), false, skipped(sample, before, Optional.empty()));
         }

@@ -16,8 +16,10 @@ import io.outboxcdc.pipeline.model.ExpectedSlot;
 import io.outboxcdc.pipeline.postgres.catalog.CatalogTable;
 import io.outboxcdc.pipeline.postgres.slot.ServiceReport;
 import io.outboxcdc.pipeline.postgres.slot.SlotRegistration;
+import io.outboxcdc.sql.TableName;
 import io.outboxcdc.sql.internal.task.ConnectorOffset;
 import io.outboxcdc.sql.internal.task.Lsn;
+import io.outboxcdc.sql.internal.task.RecoveryOption;
 
 import java.time.Duration;
 import java.time.Instant;
@@ -27,7 +29,6 @@ import java.util.Optional;
  * One sample of one slot. The sampler reads the slot, then the offset, then the end of the WAL. Each is at or before the
  * next, so concurrent progress cannot look like a mismatch.
  *
- * @param connector empty if not monitored; the inner value is empty if Connect has no such connector
  * @param kafka empty if not monitored
  * @param serverChange the evidence that this is not the expected server
  * @param lag how late events reach Kafka
@@ -40,7 +41,7 @@ public record Observation(
         Instant now,
         ExpectedSlot expected,
         Reading<ServerFacts> server,
-        Optional<Reading<Optional<ConnectorFacts>>> connector,
+        ConnectorView connector,
         Optional<Lsn> headAfterOffset,
         Optional<Reading<KafkaFacts>> kafka,
         Optional<String> serverChange,
@@ -77,7 +78,7 @@ public record Observation(
 
     /** Whether the client fails in a loop. If Connect reports on the client, that says more. */
     boolean isReconnecting() {
-        return reconnections >= Reconnections.LOOP && connector.isEmpty() && !isSlotReleased();
+        return reconnections >= Reconnections.LOOP && !connector.isWatched() && !isSlotReleased();
     }
 
     public Optional<SlotFacts> slot() {
@@ -100,6 +101,27 @@ public record Observation(
         return server.value()
                 .filter(any -> expected.servesOutbox())
                 .map(facts -> facts.outboxes().get(expected.slot()));
+    }
+
+    /** The slot's first outbox. */
+    public TableName table() {
+        return publication().map(facts -> facts.tables(expected).getFirst()).orElse(expected.tableId());
+    }
+
+    /** Whether the slot is missing, lost or past the stored offset, so that only the outbox has its undelivered events. */
+    boolean hasLostPosition() {
+        return slot().map(SlotFacts::isLost).orElse(true) || mismatch().gap().isPresent();
+    }
+
+    /** Why the outbox may lack some of those events. A recovery asks the same, unless the connector states that rows are kept. */
+    public Optional<String> deletion() {
+        boolean stated = publication()
+                .filter(facts -> facts.pipeline()
+                        .settings()
+                        .keyword(RecoveryOption.ROWS_KEPT, "")
+                        .equals("true"))
+                .isPresent();
+        return outbox().flatMap(OutboxFacts::deletion).filter(_ -> !stated && hasLostPosition());
     }
 
     /** Empty on a standby, whose copy may be outdated. */
@@ -152,7 +174,7 @@ public record Observation(
     }
 
     public Optional<ConnectorFacts> connectorFacts() {
-        return connector.flatMap(Reading::value).flatMap(found -> found);
+        return connector.facts();
     }
 
     /** What Connect reports; {@link ReportedState#ABSENT} if the connector was not read. */
@@ -177,7 +199,7 @@ public record Observation(
     }
 
     public Optional<String> connectFailure() {
-        return connector.flatMap(Reading::reason);
+        return connector instanceof ConnectorView.Unreachable(String why) ? Optional.of(why) : Optional.empty();
     }
 
     public Optional<String> kafkaFailure() {
@@ -195,7 +217,7 @@ public record Observation(
                 .flatMap(facts -> Optional.ofNullable(facts.allSlots().get(expected.slot()))
                         .filter(found -> found.slot().logical())
                         .map(found -> Misdirection.ofSlot(
-                                found.name(), Remedy.inline(found.slot().database())))
+                                found.name(), Steps.inline(found.slot().database())))
                         .or(() -> misdirection(Misdirection.Kind.CONNECTOR)));
     }
 
@@ -220,7 +242,7 @@ public record Observation(
     public boolean connectReadsKafka() {
         return connectorFacts()
                 .map(facts -> facts.offset().value().isPresent())
-                .orElse(connector.flatMap(Reading::value).isPresent());
+                .orElse(connector instanceof ConnectorView.Absent);
     }
 
     /** Whether a heartbeat has reached Kafka since the slot stalled, which shows that the producer and brokers work. */
@@ -294,7 +316,7 @@ public record Observation(
 
     /** Whether the outbox is set up for Debezium Server, and no Connect cluster is named for the slot. */
     public boolean usesDebeziumServer() {
-        return connector().isEmpty()
+        return !connector.isWatched()
                 && outbox().filter(OutboxFacts::serverOffsets).isPresent();
     }
 

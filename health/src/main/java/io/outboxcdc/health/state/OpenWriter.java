@@ -1,10 +1,12 @@
 package io.outboxcdc.health.state;
 
+import io.outboxcdc.pipeline.Step;
 import io.outboxcdc.pipeline.Words;
 import io.outboxcdc.pipeline.check.finding.DestructiveStep;
 import io.outboxcdc.pipeline.check.finding.Evidence;
 
 import java.time.Duration;
+import java.util.List;
 import java.util.Optional;
 import java.util.OptionalDouble;
 
@@ -31,14 +33,14 @@ public record OpenWriter(
     }
 
     /** Offers to end the transaction only if it has been idle for {@code writerAge}, or the WAL nears a limit. */
-    Remedy remedy(ServerFacts server, long retainedBytes, Duration writerAge) {
+    List<Step> remedy(ServerFacts server, long retainedBytes, Duration writerAge) {
         Optional<Evidence> idle = idleSeconds.isEmpty()
                 ? Optional.empty()
                 : Evidence.noProgress("The transaction", idleSeconds.getAsDouble(), writerAge);
         String harmless = idle.isPresent()
                 ? "Ask the transaction's owner to finish it."
                 : "Wait for the transaction, which releases the WAL when it ends.";
-        return new Remedy(
+        return Steps.of(
                 "The slot's client is not the cause. "
                         + (prepared ? "Ask its transaction manager whether it needs COMMIT PREPARED." : harmless),
                 idle.or(() -> Evidence.nearLimit(
@@ -50,7 +52,7 @@ public record OpenWriter(
 
     String describe() {
         String details =
-                (owner.isEmpty() ? "" : " (" + Remedy.inline(owner) + ")") + ", open for " + Words.duration(seconds);
+                (owner.isEmpty() ? "" : " (" + Steps.inline(owner) + ")") + ", open for " + Words.duration(seconds);
         if (prepared) {
             return "prepared transaction " + DestructiveStep.literal(id) + details;
         }

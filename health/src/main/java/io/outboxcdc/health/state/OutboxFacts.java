@@ -14,6 +14,7 @@ import java.util.OptionalDouble;
  * @param makeAheadSeconds how far ahead maintenance creates partitions
  * @param findings about partitioning and retention
  * @param serverOffsets whether it has an offset table for Debezium Server
+ * @param deletion why it may lack an event that the slot had not delivered, should the slot be lost
  */
 public record OutboxFacts(
         long estimatedRows,
@@ -23,12 +24,13 @@ public record OutboxFacts(
         double makeAheadSeconds,
         Optional<InsertCount> inserts,
         List<Problem> findings,
-        boolean serverOffsets) {
+        boolean serverOffsets,
+        Optional<String> deletion) {
 
     /** {@code bounds} is the output of {@code pg_get_expr}. */
     public record Partition(String name, String bounds) {}
 
-    public OutboxFacts with(InsertCount count) {
+    public OutboxFacts with(InsertCount count, Optional<String> deleted) {
         return new OutboxFacts(
                 estimatedRows,
                 bytes,
@@ -37,7 +39,8 @@ public record OutboxFacts(
                 makeAheadSeconds,
                 Optional.of(count),
                 findings,
-                serverOffsets);
+                serverOffsets,
+                deleted);
     }
 
     /**

@@ -30,17 +30,6 @@ public record PendingReplay(Lsn registered, Optional<Lsn> movedTo) {
         return sample.registration().filter(SlotRegistration::replayPending).isPresent();
     }
 
-    /** The advice for a stopped or paused connector. Resuming first could deliver new events ahead of the missing ones. */
-    static Optional<String> adviceBeforeResume(Observation sample) {
-        if (!sample.isReplayPending() || !sample.reported().isHalted()) {
-            return Optional.empty();
-        }
-        return Optional.of(
-                sample.registration().filter(SlotRegistration::recovering).isPresent()
-                        ? "Wait for the running recovery, and leave the connector stopped."
-                        : "A replay is pending. Run outboxctl slot recover before you resume the connector.");
-    }
-
     private static Optional<PendingReplay> since(Lsn registered, Observation sample) {
         Mismatch mismatch = sample.mismatch();
         boolean skips = mismatch.skipped().isPresent() && !sample.isConnectorStopped();

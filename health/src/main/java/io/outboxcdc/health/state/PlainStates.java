@@ -42,11 +42,11 @@ final class PlainStates {
         return finding.with(
                 switch (finding.state()) {
                     case MISSING ->
-                        new Remedy(
+                        Steps.of(
                                 "Recreate the slot and resynchronize its client, or remove it from the monitor's configuration.");
-                    case LOST -> new Remedy(whenLost(sample));
+                    case LOST -> Steps.of(whenLost(sample));
                     case INACTIVE ->
-                        new Remedy(
+                        Steps.of(
                                 (isOnStandby(sample)
                                                 ? "A copy for failover would advance, so a switchover may have left this slot on the standby. "
                                                 : "")
@@ -55,13 +55,13 @@ final class PlainStates {
                                 SlotRemoval.offer(sample));
                     case HUNG_CLIENT, STALLED_DOWNSTREAM, BACKPRESSURE ->
                         sample.waitsForDecoding()
-                                ? finding.remedy()
-                                : new Remedy("Check " + client + " and its log.", SlotRemoval.offer(sample));
+                                ? finding.steps()
+                                : Steps.of("Check " + client + " and its log.", SlotRemoval.offer(sample));
                     case RETAINING_WAL ->
-                        new Remedy(
+                        Steps.of(
                                 whereToLook(sample.slot().orElseThrow()).orElse(finding.next()),
                                 SlotRemoval.offer(sample));
-                    default -> finding.remedy();
+                    default -> finding.steps();
                 });
     }
 

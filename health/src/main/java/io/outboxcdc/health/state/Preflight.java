@@ -1,7 +1,6 @@
 package io.outboxcdc.health.state;
 
 import io.outboxcdc.pipeline.Problem;
-import io.outboxcdc.pipeline.Reading;
 import io.outboxcdc.pipeline.Words;
 import io.outboxcdc.pipeline.check.Checks;
 import io.outboxcdc.pipeline.check.Facts;
@@ -69,10 +68,7 @@ public final class Preflight {
 
     /** Warns of an active slot whose configured connector does not exist. */
     public static Optional<String> ofWatch(Observation sample) {
-        boolean unknown = sample.connector()
-                .flatMap(Reading::value)
-                .filter(Optional::isEmpty)
-                .isPresent();
+        boolean unknown = sample.connector() instanceof ConnectorView.Absent;
         boolean read = sample.isSlotActive();
         ExpectedSlot slot = sample.expected();
         return unknown && read

@@ -2,9 +2,11 @@ package io.outboxcdc.health.state;
 
 import io.outboxcdc.health.state.ServerFacts.StandbySlot;
 import io.outboxcdc.health.state.SlotFacts.Walsender;
+import io.outboxcdc.pipeline.Step;
 import io.outboxcdc.pipeline.Words;
 
 import java.time.Duration;
+import java.util.List;
 import java.util.Optional;
 
 /** Detects the states in which a usable slot advances slowly, stalls or retains WAL. */
@@ -80,7 +82,7 @@ record ProgressStates(Observation sample, ServerFacts server, SlotFacts slot, Th
             return Optional.of(new StateFinding(
                     SlotState.STALLED_DOWNSTREAM,
                     why,
-                    PendingReplay.adviceBeforeResume(sample).orElse(RESUME),
+                    RecoveryAdvice.beforeResume(sample).orElse(RESUME),
                     why));
         }
         if (unconfirmed == 0 || !sample.isStalledFor(thresholds.stalledAfter())) {
@@ -108,7 +110,7 @@ record ProgressStates(Observation sample, ServerFacts server, SlotFacts slot, Th
                     SlotState.BACKPRESSURE,
                     ConnectorCauses.whyInactive(sample).describe(),
                     sample.reported().isHalted()
-                            ? PendingReplay.adviceBeforeResume(sample).orElse(RESUME)
+                            ? RecoveryAdvice.beforeResume(sample).orElse(RESUME)
                             : "It reconnects by itself. If this persists, read its log.");
         }
         long unsent = slot.walsender().map(Walsender::unsentBytes).orElse(0L);
@@ -150,7 +152,7 @@ record ProgressStates(Observation sample, ServerFacts server, SlotFacts slot, Th
                 .or(() -> StateFinding.of(SlotState.OK, cause, ""));
     }
 
-    private Remedy remedy(OpenWriter writer) {
+    private List<Step> remedy(OpenWriter writer) {
         return writer.remedy(server, slot.retainedBytes(server.head()), thresholds.writerAge());
     }
 

@@ -188,6 +188,13 @@ public record ServerFacts(
                 .orElse(List.of());
     }
 
+    /** Empty for a physical or missing slot. */
+    public Optional<String> databaseOf(String slot) {
+        return Optional.ofNullable(allSlots.get(slot))
+                .map(found -> Steps.inline(found.slot().database()))
+                .filter(name -> !name.isEmpty());
+    }
+
     public long heldBytes() {
         return holders.stream().mapToLong(Holder::retainedBytes).max().orElse(0);
     }

@@ -56,6 +56,10 @@ public enum SlotState {
         return impact;
     }
 
+    public boolean skipsEvents() {
+        return impact == Impact.SKIPS_EVENTS;
+    }
+
     public boolean flows() {
         return impact == Impact.NONE || impact == Impact.BEHIND;
     }

@@ -1,9 +1,11 @@
 package io.outboxcdc.health.state;
 
 import io.outboxcdc.pipeline.Reading;
+import io.outboxcdc.pipeline.Step;
 import io.outboxcdc.pipeline.Words;
 import io.outboxcdc.pipeline.check.finding.CommandHints;
 
+import java.util.List;
 import java.util.Optional;
 
 /** Determines a slot's state, by checks in the order of {@link SlotState}. */
@@ -29,7 +31,7 @@ public record StateDecision(Thresholds thresholds) {
         }
         String cause = "it retains " + retention.describe() + "; " + finding.cause();
         if (!retention.isCostly()) {
-            return new StateFinding(SlotState.OK, cause, finding.remedy());
+            return new StateFinding(SlotState.OK, cause, finding.steps());
         }
         if (sample.slot()
                 .filter(slot -> slot.heldBeforeConfirmBytes() >= retention.bytes())
@@ -39,12 +41,12 @@ public record StateDecision(Thresholds thresholds) {
         String process = sample.slot()
                 .map(slot -> slot.slot().client())
                 .filter(client -> !client.isEmpty())
-                .map(client -> " (" + Remedy.inline(client) + ")")
+                .map(client -> " (" + Steps.inline(client) + ")")
                 .orElse("");
         return new StateFinding(
                 SlotState.RETAINING_WAL,
                 cause,
-                finding.remedy().after("Check " + PlainStates.client(sample) + process + " and its log."));
+                Steps.after("Check " + PlainStates.client(sample) + process + " and its log.", finding.steps()));
     }
 
     private StateFinding decide(Observation sample) {
@@ -92,18 +94,13 @@ public record StateDecision(Thresholds thresholds) {
         if (broken.isEmpty()) {
             return own;
         }
-        Remedy remedy = own.state() == SlotState.UNRESERVED
-                ? new Remedy(
+        List<Step> remedy = own.state() == SlotState.UNRESERVED
+                ? Steps.of(
                         WalAllowance.whenExceeded(
                                 sample.server().value().orElseThrow(),
                                 sample.slot().orElseThrow()),
                         broken.get().next() + " Then get the connector running.")
-                : new Remedy(
-                        broken.get().next()
-                                + (own.next().isEmpty()
-                                        ? ""
-                                        : " After that: " + own.remedy().step()),
-                        own.remedy().further());
+                : Steps.after(broken.get().next() + (own.steps().isEmpty() ? "" : " After that:"), own.steps());
         String cause = broken.get().cause() + "; and " + own.cause();
         return new StateFinding(SlotState.PUBLICATION_BROKEN, cause, cause, remedy, own.reason());
     }
@@ -167,8 +164,8 @@ public record StateDecision(Thresholds thresholds) {
         ConnectorCauses.Inactivity cause = ConnectorCauses.whyInactive(sample);
         String next = sample.otherSlot().isPresent()
                 ? ConnectorCauses.slotNameAdvice(sample)
-                : PendingReplay.adviceBeforeResume(sample).orElseGet(() -> ConnectorCauses.howToStart(sample));
-        return Optional.of(new StateFinding(
-                SlotState.INACTIVE, cause.describe(), cause.why(), new Remedy(next), cause.describe()));
+                : RecoveryAdvice.beforeResume(sample).orElseGet(() -> ConnectorCauses.howToStart(sample));
+        return Optional.of(
+                new StateFinding(SlotState.INACTIVE, cause.describe(), cause.why(), Steps.of(next), cause.describe()));
     }
 }

@@ -1,27 +1,29 @@
 package io.outboxcdc.health.state;
 
+import io.outboxcdc.pipeline.Step;
 import io.outboxcdc.pipeline.Words;
 
+import java.util.List;
 import java.util.Optional;
 
 /**
  * A slot's state.
  *
  * @param briefCause the cause, without the words that repeat the state's name
- * @param reason the stable part of the cause; empty if the state has only one cause. Alerts store it, so a rewording notifies again
+ * @param reason the stable part of the cause; empty if the state has only one cause. An alert is sent again when it changes
  */
-public record StateFinding(SlotState state, String cause, String briefCause, Remedy remedy, String reason) {
+public record StateFinding(SlotState state, String cause, String briefCause, List<Step> steps, String reason) {
 
     public StateFinding(SlotState state, String cause, String next) {
         this(state, cause, next, "");
     }
 
     public StateFinding(SlotState state, String cause, String next, String reason) {
-        this(state, cause, cause, new Remedy(next), reason);
+        this(state, cause, cause, Steps.of(next), reason);
     }
 
-    StateFinding(SlotState state, String cause, Remedy remedy) {
-        this(state, cause, cause, remedy, "");
+    StateFinding(SlotState state, String cause, List<Step> steps) {
+        this(state, cause, cause, steps, "");
     }
 
     /** The result of a check whose state applies. */
@@ -29,13 +31,13 @@ public record StateFinding(SlotState state, String cause, String briefCause, Rem
         return Optional.of(new StateFinding(state, cause, next));
     }
 
-    StateFinding with(Remedy other) {
+    StateFinding with(List<Step> other) {
         return new StateFinding(state, cause, briefCause, other, reason);
     }
 
     /** The whole remedy; may be empty. */
     public String next() {
-        return remedy.text();
+        return Steps.text(steps);
     }
 
     public String describe() {

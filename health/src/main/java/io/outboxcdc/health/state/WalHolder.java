@@ -1,6 +1,7 @@
 package io.outboxcdc.health.state;
 
 import io.outboxcdc.health.state.ServerFacts.Holder;
+import io.outboxcdc.pipeline.Step;
 import io.outboxcdc.pipeline.Words;
 
 import java.time.Duration;
@@ -8,10 +9,10 @@ import java.util.List;
 import java.util.Optional;
 
 /** What retains WAL, and the fix. {@code slot} is empty unless the client of a slot is the cause. */
-public record WalHolder(Optional<String> slot, String who, Remedy remedy) {
+public record WalHolder(Optional<String> slot, String who, List<Step> steps) {
 
     public String next() {
-        return remedy.text();
+        return Steps.text(steps);
     }
 
     /** Everything that retains WAL, largest first. */
@@ -32,7 +33,7 @@ public record WalHolder(Optional<String> slot, String who, Remedy remedy) {
                         .orElseGet(() -> new WalHolder(
                                 holder.isSlot() ? Optional.of(holder.name()) : Optional.empty(),
                                 holder.describe(),
-                                new Remedy(next(holder, server)))))
+                                Steps.of(next(holder, server)))))
                 .toList();
     }
 

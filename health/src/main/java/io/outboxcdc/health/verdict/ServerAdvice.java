@@ -3,9 +3,9 @@ package io.outboxcdc.health.verdict;
 import io.outboxcdc.health.sample.HealthSample;
 import io.outboxcdc.health.sample.HealthSample.DatabaseStatus;
 import io.outboxcdc.health.state.EscalationPolicy;
-import io.outboxcdc.health.state.Remedy;
 import io.outboxcdc.health.state.Retention;
 import io.outboxcdc.health.state.ServerFacts.Holder;
+import io.outboxcdc.health.state.Steps;
 import io.outboxcdc.health.state.WalCleanup;
 import io.outboxcdc.health.state.WalHolder;
 import io.outboxcdc.pipeline.Words;
@@ -43,7 +43,7 @@ public final class ServerAdvice {
                     }
                 }
                 EscalationPolicy.limitAdvice(server, database.diskFullSeconds().orElse(Double.POSITIVE_INFINITY))
-                        .map(Remedy::paragraphs)
+                        .map(Steps::paragraphs)
                         .ifPresent(advice::add);
             });
         }

@@ -98,7 +98,7 @@ public record Stage(
         Optional<ConnectorFacts> facts = sample.connectorFacts();
         if (facts.isEmpty()) {
             Optional<String> unreachable = sample.connectFailure();
-            if (sample.connector().isEmpty()) {
+            if (!sample.connector().isWatched()) {
                 return stalled
                         ? new Stage("Connector", FAILING, "not delivering")
                         : new Stage(
@@ -218,7 +218,7 @@ public record Stage(
                 .or(() -> topicFailure(sample).map(reason -> new Stage("Topics", FAILING, reason)))
                 .or(() -> deadLetters
                         .map(count -> counted("Topics", count, "unresolved dead letter"))
-                        .map(stage -> sample.connector().isEmpty() && stage.health == HEALTHY
+                        .map(stage -> !sample.connector().isWatched() && stage.health == HEALTHY
                                 ? new Stage(stage.name, HEALTHY, stage.detail + " in the default topic")
                                 : stage))
                 .orElse(new Stage("Topics", NOT_MONITORED, "no Kafka brokers"));

@@ -1,6 +1,7 @@
 package io.outboxcdc.health.sample;
 
 import io.outboxcdc.health.read.DatabaseTarget;
+import io.outboxcdc.health.state.ConnectorView;
 import io.outboxcdc.health.state.Observation;
 import io.outboxcdc.health.state.SampleBuilder;
 import io.outboxcdc.health.state.SlotState;
@@ -176,7 +177,7 @@ class AdviceTest {
                 builder.build(),
                 new Evaluator.Input(
                         ExpectedSlot.discovered("shop", "outbox"),
-                        Optional.empty(),
+                        new ConnectorView.NotWatched(),
                         Optional.empty(),
                         Optional.empty()));
     }

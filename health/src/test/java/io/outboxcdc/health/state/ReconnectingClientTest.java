@@ -67,7 +67,7 @@ class ReconnectingClientTest {
                 now,
                 ExpectedSlot.discovered("shop", "outbox"),
                 base.server(),
-                Optional.empty(),
+                new ConnectorView.NotWatched(),
                 Optional.empty(),
                 Optional.empty(),
                 Optional.empty(),

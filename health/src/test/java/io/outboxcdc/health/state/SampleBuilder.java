@@ -319,14 +319,31 @@ public final class SampleBuilder {
         outboxes = Map.of(
                 "outbox",
                 new OutboxFacts(
-                        0, 0, List.of(partitions), OptionalDouble.empty(), 1, Optional.empty(), List.of(), false));
+                        0,
+                        0,
+                        List.of(partitions),
+                        OptionalDouble.empty(),
+                        1,
+                        Optional.empty(),
+                        List.of(),
+                        false,
+                        Optional.empty()));
         return this;
     }
 
     public SampleBuilder partitionsAhead(double ratio) {
         outboxes = Map.of(
                 "outbox",
-                new OutboxFacts(0, 0, List.of(), OptionalDouble.of(ratio), 1, Optional.empty(), List.of(), false));
+                new OutboxFacts(
+                        0,
+                        0,
+                        List.of(),
+                        OptionalDouble.of(ratio),
+                        1,
+                        Optional.empty(),
+                        List.of(),
+                        false,
+                        Optional.empty()));
         return this;
     }
 
@@ -441,7 +458,16 @@ public final class SampleBuilder {
     public SampleBuilder inserts(InsertCount count) {
         outboxes = Map.of(
                 "outbox",
-                new OutboxFacts(0, 0, List.of(), OptionalDouble.empty(), 1, Optional.of(count), List.of(), false));
+                new OutboxFacts(
+                        0,
+                        0,
+                        List.of(),
+                        OptionalDouble.empty(),
+                        1,
+                        Optional.of(count),
+                        List.of(),
+                        false,
+                        Optional.empty()));
         return this;
     }
 
@@ -715,17 +741,17 @@ public final class SampleBuilder {
                 .toList();
     }
 
-    private Reading<Optional<ConnectorFacts>> connectorReading() {
+    private ConnectorView connectorView() {
         if (connectDown.isPresent()) {
-            return Reading.unknown(connectDown.get());
+            return new ConnectorView.Unreachable(connectDown.get());
         }
         if (!connectorThere) {
-            return Reading.known(Optional.empty());
+            return new ConnectorView.Absent();
         }
         Optional<ConnectorOffset> offset = offsetAgainstHead.isEmpty() ? Optional.empty() : Optional.of(storedOffset());
         Map<String, String> settings = new HashMap<>(config);
         settings.putIfAbsent("slot.name", "outbox");
-        return Reading.known(Optional.of(new ConnectorFacts(
+        return new ConnectorView.Deployed(new ConnectorFacts(
                 "outbox",
                 "3.7.0.Final",
                 new ReportedState(
@@ -736,7 +762,7 @@ public final class SampleBuilder {
                                 ? List.of()
                                 : List.of(new ReportedState.Task(0, RunState.of(taskState), "", "", failure))),
                 settings,
-                offsetUnreadable ? Reading.unknown("request timed out") : Reading.known(offset))));
+                offsetUnreadable ? Reading.unknown("request timed out") : Reading.known(offset)));
     }
 
     private ConnectorOffset storedOffset() {
@@ -786,7 +812,7 @@ public final class SampleBuilder {
                 NOW,
                 expected,
                 server,
-                Optional.of(connectorReading()),
+                connectorView(),
                 headUnreadable ? Optional.empty() : Optional.of(new Lsn(head)),
                 kafka,
                 serverChange,

@@ -1,7 +1,7 @@
 package io.outboxcdc.it.faults;
 
 import com.fasterxml.jackson.databind.JsonNode;
-import io.outboxcdc.health.state.Remedy;
+import io.outboxcdc.health.state.Steps;
 import io.outboxcdc.it.fixture.ServerDoctor;
 import io.outboxcdc.it.fixture.TestMonitors;
 import io.outboxcdc.it.sql.fixture.TestServer;
@@ -64,7 +64,7 @@ class BlockedVacuumIT {
                 standby.abort(Runnable::run);
                 server.run(awaitAlert(monitor, DROP)
                         .lines()
-                        .filter(Remedy::isStatement)
+                        .filter(Steps::isStatement)
                         .toArray(String[]::new));
 
                 await().atMost(SOON)

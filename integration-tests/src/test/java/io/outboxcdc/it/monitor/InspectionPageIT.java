@@ -89,8 +89,9 @@ class InspectionPageIT extends BillingPipeline {
 
             List<UUID> ids = hold("INV-1042");
             assertThat(page.locator("#holds li")).containsText(ids.get(2).toString());
+            page.locator("#letters input").fill("{}");
             assertThat(page.locator("#letters code"))
-                    .hasText("outboxctl deadletters redrive --connector billing " + ids.get(0));
+                    .hasText("outboxctl deadletters redrive --connector billing " + ids.get(0) + " --set 'headers={}'");
             assertThat(page.locator("#overview td[data-title=Holds]")).hasText("1");
             assertThat(page.locator("#alerts")).containsText("OutboxDeadLetters");
             page.screenshot(new Page.ScreenshotOptions()
@@ -153,7 +154,7 @@ class InspectionPageIT extends BillingPipeline {
                     .hasSizeLessThanOrEqualTo(3);
 
             assertThat(page.locator("#letters li").last()).containsText("17" + MARKUP);
-            assertThat(page.locator("#letters code").last()).containsText(" --set aggregate_type=<VALUE>");
+            assertThat(page.locator("#letters label").last()).containsText("aggregate_type");
             page.locator("#letters .following").click();
             assertThat(page.locator("#letters li p").first()).hasText("18" + MARKUP);
             page.locator("#holds").getByText(ids.get(1).toString()).click();
@@ -210,7 +211,7 @@ class InspectionPageIT extends BillingPipeline {
     }
 
     /** With the generated configuration, and this many more pipelines, whose slots are missing. */
-    private static SlotMonitor monitor(String token, int others, String... settings) throws Exception {
+    static SlotMonitor monitor(String token, int others, String... settings) throws Exception {
         Map<String, String> file =
                 SecuredPipeline.properties(Files.readString(folder.resolve("slot-monitor.properties")));
         file.putAll(SecuredPipeline.properties(String.join("\n", settings)));

@@ -1,7 +1,8 @@
 package io.outboxcdc.monitor.alert;
 
 import io.outboxcdc.health.alert.AlertRule;
-import io.outboxcdc.health.state.Remedy;
+import io.outboxcdc.health.alert.Diagnosis;
+import io.outboxcdc.health.state.Steps;
 import io.outboxcdc.monitor.delivery.Deliverable;
 
 import java.time.Instant;
@@ -12,10 +13,10 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
 
-import static io.outboxcdc.monitor.alert.Diagnosis.Kind.CAUSE;
-import static io.outboxcdc.monitor.alert.Diagnosis.Kind.CLEARING;
-import static io.outboxcdc.monitor.alert.Diagnosis.Kind.ERROR;
-import static io.outboxcdc.monitor.alert.Diagnosis.Kind.FORECAST;
+import static io.outboxcdc.health.alert.Diagnosis.Kind.CAUSE;
+import static io.outboxcdc.health.alert.Diagnosis.Kind.CLEARING;
+import static io.outboxcdc.health.alert.Diagnosis.Kind.ERROR;
+import static io.outboxcdc.health.alert.Diagnosis.Kind.FORECAST;
 
 /**
  * A firing or resolved alert.
@@ -107,12 +108,12 @@ public record Alert(
 
     /** The cause or else the summary, then the other parts. */
     public String describe() {
-        return detail.first(CAUSE).isPresent() ? text() : Remedy.paragraphs(rule.summary() + ".\n" + text());
+        return detail.first(CAUSE).isPresent() ? text() : Steps.paragraphs(rule.summary() + ".\n" + text());
     }
 
     /** All parts, after the time at which it resolved if it has. */
     public String text() {
-        String found = Remedy.paragraphs(detail.text());
+        String found = Steps.paragraphs(detail.text());
         return resolved.map(end -> ("It ended at " + end.truncatedTo(ChronoUnit.SECONDS) + ". " + found).strip())
                 .orElse(found);
     }

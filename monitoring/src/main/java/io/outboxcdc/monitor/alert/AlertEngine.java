@@ -2,7 +2,7 @@ package io.outboxcdc.monitor.alert;
 
 import io.outboxcdc.health.alert.AlertRule;
 import io.outboxcdc.health.alert.Condition;
-import io.outboxcdc.health.alert.Headroom;
+import io.outboxcdc.health.alert.Diagnosis;
 import io.outboxcdc.health.alert.MeasurementIndex;
 import io.outboxcdc.health.alert.Subject;
 import io.outboxcdc.health.metric.Measurement;
@@ -20,8 +20,8 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
 
-import static io.outboxcdc.monitor.alert.Diagnosis.Kind.CLEARING;
-import static io.outboxcdc.monitor.alert.Diagnosis.Kind.FINDING;
+import static io.outboxcdc.health.alert.Diagnosis.Kind.CLEARING;
+import static io.outboxcdc.health.alert.Diagnosis.Kind.FINDING;
 
 /**
  * Decides which alerts fire. A condition must hold for its rule's duration before the alert fires, and stay clear for a while
@@ -130,7 +130,7 @@ public final class AlertEngine {
             }
             for (Subject subject : Subject.of(rule, measured)) {
                 Optional<Track> before = Optional.ofNullable(tracks.get(Alert.key(rule, subject.labels())));
-                Optional<Double> headroom = Headroom.of(rule).flatMap(room -> subject.value(room.bytes(), measured));
+                Optional<Double> headroom = rule.headroom().flatMap(room -> subject.value(room.bytes(), measured));
                 if (subject.meets(rule.condition(), measured)
                         || before.filter(track -> onlyPauses(track, headroom, measured))
                                 .isPresent()) {
@@ -210,7 +210,7 @@ public final class AlertEngine {
         return track.firing()
                 && headroom.filter(bytes -> !hasGrown(track, bytes)).isPresent()
                 && new Subject(track.labels())
-                        .meets(Headroom.of(track.rule()).orElseThrow().stillForecast(), measured);
+                        .meets(track.rule().headroom().orElseThrow().stillForecast(), measured);
     }
 
     private static boolean hasGrown(Track track, double headroom) {

@@ -3,7 +3,7 @@ package io.outboxcdc.monitor.alert;
 import com.fasterxml.jackson.databind.ObjectMapper;
 import com.fasterxml.jackson.databind.node.ArrayNode;
 import com.fasterxml.jackson.databind.node.ObjectNode;
-import io.outboxcdc.health.state.Remedy;
+import io.outboxcdc.health.state.Steps;
 
 import java.io.IOException;
 import java.net.URI;
@@ -72,7 +72,7 @@ public final class WebhookReceiver implements Receiver {
     private String text(Alert alert) {
         return alert.resolved().isPresent()
                 ? alert.line()
-                : Remedy.paragraphs(alert.line() + "\nWhat to do: " + links.runbookInChat(alert.runbook()));
+                : Steps.paragraphs(alert.line() + "\nWhat to do: " + links.runbookInChat(alert.runbook()));
     }
 
     public Links links() {

@@ -1,5 +1,6 @@
 package io.outboxcdc.monitor.incident;
 
+import io.outboxcdc.health.alert.Fault;
 import io.outboxcdc.health.alert.Severity;
 
 import java.time.Instant;
@@ -98,12 +99,13 @@ record FaultHistory(Map<String, Sighting> recent, List<Scope> losses) {
     /** A task that fails for another reason needs another remedy, so it is no longer reported. Nor is a loss whose recovery now waits. */
     private Sighting sighting(List<Member> ofOneFault, Instant now) {
         Member first = ofOneFault.get(0);
-        Optional<Set<String>> causes = first.fault() == Fault.FAILED_TASK || first.fault() == Fault.SLOT_LOSS
-                ? Optional.of(ofOneFault.stream()
-                        .map(member -> member.alert().reason())
-                        .filter(reason -> !reason.isEmpty())
-                        .collect(Collectors.toSet()))
-                : Optional.empty();
+        Optional<Set<String>> causes =
+                Set.of(Fault.FAILED_TASK, Fault.SLOT_LOSS, Fault.MISSING_EVENTS).contains(first.fault())
+                        ? Optional.of(ofOneFault.stream()
+                                .map(member -> member.alert().reason())
+                                .filter(reason -> !reason.isEmpty())
+                                .collect(Collectors.toSet()))
+                        : Optional.empty();
         boolean hasNewCause = Optional.ofNullable(recent.get(first.faultKey()))
                 .flatMap(Sighting::causes)
                 .filter(known -> !known.containsAll(causes.orElse(Set.of())))

@@ -1,5 +1,6 @@
 package io.outboxcdc.monitor.incident;
 
+import io.outboxcdc.health.alert.Fault;
 import io.outboxcdc.monitor.alert.Alert;
 
 import java.time.Instant;
@@ -63,7 +64,7 @@ final class Grouping {
 
     /** An alert keeps its scope, because an outage can hide which pipeline a slot or a connector belongs to. */
     private Scope scopeOf(Alert alert) {
-        return Fault.of(alert.rule()).isFillingDisk()
+        return alert.rule().fault().isFillingDisk()
                 ? scopeOfDisk(alert)
                 : scopes.computeIfAbsent(alert.key(), key -> dependencies.scopeOf(alert.labels()));
     }

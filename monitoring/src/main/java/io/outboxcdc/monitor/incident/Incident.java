@@ -1,9 +1,9 @@
 package io.outboxcdc.monitor.incident;
 
 import io.outboxcdc.health.alert.AlertRule;
+import io.outboxcdc.health.alert.Diagnosis;
 import io.outboxcdc.health.alert.Severity;
 import io.outboxcdc.monitor.alert.Alert;
-import io.outboxcdc.monitor.alert.Diagnosis;
 
 import java.time.Duration;
 import java.time.Instant;
@@ -108,7 +108,7 @@ public record Incident(
     private AlertRule cause() {
         return leads.stream()
                 .map(Alert::rule)
-                .filter(rule -> Fault.of(rule).isOutage())
+                .filter(rule -> rule.fault().isOutage())
                 .findFirst()
                 .orElse(latest.rule());
     }

@@ -1,10 +1,11 @@
 package io.outboxcdc.monitor.incident;
 
 import io.outboxcdc.health.alert.AlertRule;
+import io.outboxcdc.health.alert.Diagnosis;
+import io.outboxcdc.health.alert.Fault;
 import io.outboxcdc.health.state.Forecast;
-import io.outboxcdc.health.state.Remedy;
+import io.outboxcdc.health.state.Steps;
 import io.outboxcdc.monitor.alert.Alert;
-import io.outboxcdc.monitor.alert.Diagnosis;
 import io.outboxcdc.monitor.incident.SlotDependencies.Flow;
 import io.outboxcdc.monitor.incident.SlotDependencies.Safety;
 import io.outboxcdc.monitor.incident.SlotDependencies.Slot;
@@ -21,11 +22,11 @@ import java.util.function.Predicate;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
 
-import static io.outboxcdc.monitor.alert.Diagnosis.Kind.ERROR;
-import static io.outboxcdc.monitor.alert.Diagnosis.Kind.EVENT_IDS;
-import static io.outboxcdc.monitor.alert.Diagnosis.Kind.FINDING;
-import static io.outboxcdc.monitor.alert.Diagnosis.Kind.LOCATION;
-import static io.outboxcdc.monitor.alert.Diagnosis.Kind.STEP;
+import static io.outboxcdc.health.alert.Diagnosis.Kind.ERROR;
+import static io.outboxcdc.health.alert.Diagnosis.Kind.EVENT_IDS;
+import static io.outboxcdc.health.alert.Diagnosis.Kind.FINDING;
+import static io.outboxcdc.health.alert.Diagnosis.Kind.LOCATION;
+import static io.outboxcdc.health.alert.Diagnosis.Kind.STEP;
 
 /** Writes the text of an incident, for its notifications and the page. */
 public record IncidentText(AlertGroup group, SlotDependencies dependencies) {
@@ -64,7 +65,7 @@ public record IncidentText(AlertGroup group, SlotDependencies dependencies) {
     }
 
     public static String evidence(Alert lead) {
-        return Remedy.paragraphs(
+        return Steps.paragraphs(
                 lead.detail().only(LOCATION, ERROR, FINDING, EVENT_IDS).text());
     }
 

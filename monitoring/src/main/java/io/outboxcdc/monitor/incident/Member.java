@@ -1,6 +1,7 @@
 package io.outboxcdc.monitor.incident;
 
 import io.outboxcdc.health.alert.AlertRule;
+import io.outboxcdc.health.alert.Fault;
 import io.outboxcdc.health.alert.Severity;
 import io.outboxcdc.monitor.alert.Alert;
 
@@ -25,7 +26,7 @@ public record Member(Alert alert, Scope scope) {
     }
 
     Fault fault() {
-        return Fault.of(alert.rule());
+        return alert.rule().fault();
     }
 
     /** A disk that a slot fills needs the same remedy as that slot, so it shares its incident. */

@@ -1,5 +1,6 @@
 package io.outboxcdc.monitor.incident;
 
+import io.outboxcdc.health.alert.Fault;
 import io.outboxcdc.health.alert.Severity;
 import io.outboxcdc.monitor.alert.Alert;
 

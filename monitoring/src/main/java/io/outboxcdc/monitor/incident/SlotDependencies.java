@@ -88,21 +88,10 @@ public record SlotDependencies(
                                 database -> database.fullDisk().orElseThrow())));
     }
 
-    /** Whether an alert with these labels is about the slot, its connector, its database or its cluster. */
-    public static boolean isAbout(Map<String, String> labels, ExpectedSlot slot) {
-        return labels.containsKey("database")
-                ? slot.database().equals(labels.get("database"))
-                        && slot.slot().equals(labels.getOrDefault("slot", slot.slot()))
-                : slot.connector()
-                        .filter(connector -> connector.cluster().equals(labels.get("cluster"))
-                                && connector.name().equals(labels.getOrDefault("connector", connector.name())))
-                        .isPresent();
-    }
-
     Scope scopeOf(Map<String, String> labels) {
         boolean ofOneSlot = labels.containsKey("slot") || labels.containsKey("connector");
         return slots.stream()
-                .filter(slot -> ofOneSlot && isAbout(labels, slot.expected))
+                .filter(slot -> ofOneSlot && HealthSample.isAbout(labels, slot.expected))
                 .map(Slot::scope)
                 .findFirst()
                 .orElseGet(() -> Scope.of(labels));
@@ -127,7 +116,8 @@ public record SlotDependencies(
                 slots.stream()
                         .filter(slot -> slot.expected.isReadByConnector()
                                 && slot.expected.database().equals(scope.name()));
-            case CLUSTER -> slots.stream().filter(slot -> isAbout(Map.of("cluster", scope.name()), slot.expected));
+            case CLUSTER ->
+                slots.stream().filter(slot -> HealthSample.isAbout(Map.of("cluster", scope.name()), slot.expected));
             default -> slotsOf(scope);
         };
     }
@@ -198,9 +188,10 @@ public record SlotDependencies(
         if (sample.wrongDatabase().isPresent()) {
             return Safety.UNKNOWN;
         }
-        // Table-free events exist only in the WAL, and a changed server may lack the rows.
+        // Table-free events exist only in the WAL. A changed server may lack the rows, as may a table after a deletion.
         boolean hasRows = slot.expected().servesOutbox()
                 && sample.serverChange().isEmpty()
+                && sample.deletion().isEmpty()
                 && sample.publication()
                         .filter(facts -> !facts.catalog().tables().isEmpty())
                         .filter(facts -> facts.pipeline().routers().stream()

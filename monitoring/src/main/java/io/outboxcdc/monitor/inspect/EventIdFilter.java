@@ -5,6 +5,7 @@ import com.fasterxml.jackson.databind.ObjectMapper;
 import com.fasterxml.jackson.databind.node.ArrayNode;
 import com.fasterxml.jackson.databind.node.ObjectNode;
 import com.fasterxml.jackson.databind.node.TextNode;
+import io.outboxcdc.health.alert.Diagnosis;
 import io.outboxcdc.health.sample.HealthSample;
 import io.outboxcdc.pipeline.connect.TaskFailure;
 import io.outboxcdc.service.Answer;
@@ -13,7 +14,6 @@ import java.io.IOException;
 import java.util.Comparator;
 import java.util.Map;
 import java.util.TreeMap;
-import java.util.regex.Pattern;
 import java.util.stream.Stream;
 
 /**
@@ -23,7 +23,6 @@ import java.util.stream.Stream;
 public final class EventIdFilter {
 
     private static final ObjectMapper JSON = new ObjectMapper();
-    private static final Pattern NAMES_EVENT = Pattern.compile("(?i)\\b(event|row|id)\\b");
 
     /** A text comes before those that it begins with. */
     private final Map<String, String> replacements = new TreeMap<>(Comparator.reverseOrder());
@@ -47,7 +46,7 @@ public final class EventIdFilter {
 
     /** Whether the recovery service's report may have an event's id. */
     public static boolean namesEvent(String message) {
-        return NAMES_EVENT.matcher(message).find();
+        return Diagnosis.namesEvent(message);
     }
 
     Answer applyTo(Answer answer) throws IOException {

@@ -14,6 +14,7 @@ import io.outboxcdc.monitor.serve.View;
 import io.outboxcdc.pipeline.check.finding.CommandHints;
 import io.outboxcdc.pipeline.connect.reader.ConnectTarget;
 import io.outboxcdc.pipeline.model.Pipeline;
+import io.outboxcdc.pipeline.model.Router;
 import io.outboxcdc.pipeline.model.Shard;
 import io.outboxcdc.pipeline.operation.OperationException;
 import io.outboxcdc.pipeline.operation.ProgressLog;
@@ -112,6 +113,14 @@ record InspectedPipeline(
                 .filter(Pipeline::configured)
                 .orElseThrow(() -> new OperationException(
                         "The monitor cannot read the database or the connector's configuration. Use outboxctl."));
+    }
+
+    /** The shipped router stands in for one that is unknown, such as the relay's. */
+    List<Router> routers() {
+        return slot.flatMap(found -> found.observation().publication())
+                .map(facts -> facts.pipeline().routers())
+                .filter(routers -> !routers.isEmpty())
+                .orElse(List.of(Router.SHIPPED));
     }
 
     ConnectTarget cluster() {

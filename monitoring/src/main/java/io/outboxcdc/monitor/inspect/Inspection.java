@@ -2,7 +2,7 @@ package io.outboxcdc.monitor.inspect;
 
 import com.fasterxml.jackson.databind.ObjectMapper;
 import dev.failsafe.RateLimiter;
-import io.outboxcdc.monitor.alert.Diagnosis;
+import io.outboxcdc.health.alert.Diagnosis;
 import io.outboxcdc.monitor.config.Configuration;
 import io.outboxcdc.monitor.serve.Pages;
 import io.outboxcdc.monitor.serve.View;

@@ -1,16 +1,13 @@
 package io.outboxcdc.monitor.inspect;
 
-import io.outboxcdc.pipeline.check.finding.CommandHints;
 import io.outboxcdc.pipeline.deadletter.DeadLetter;
 import io.outboxcdc.pipeline.deadletter.DeadLetterReader;
 import io.outboxcdc.pipeline.kafka.TopicScanner;
-import io.outboxcdc.pipeline.model.ColumnRole;
 import io.outboxcdc.pipeline.postgres.Sql;
 import io.outboxcdc.pipeline.postgres.table.AuditFindingsTable;
 import io.outboxcdc.pipeline.postgres.table.AuditReading;
 import io.outboxcdc.pipeline.postgres.table.HoldTables;
 import io.outboxcdc.sql.TableName;
-import io.outboxcdc.sql.internal.task.ShellCommand;
 
 import java.sql.Connection;
 import java.sql.SQLException;
@@ -26,13 +23,6 @@ record PipelineLists(InspectedPipeline pipeline) {
     private static final Map<String, String> COMMANDS =
             Map.of("missing", "outboxctl slot recover", "unverified", "outboxctl audit list");
 
-    /** The reasons for which a redrive of the unchanged row would make another dead letter. */
-    private static final Map<String, ColumnRole> WRONG_COLUMNS = Map.of(
-            "TYPE_MISSING", ColumnRole.AGGREGATE_TYPE,
-            "TOPIC_ILLEGAL", ColumnRole.AGGREGATE_TYPE,
-            "TOPIC_COLLIDES", ColumnRole.AGGREGATE_TYPE,
-            "KEY_MISSING", ColumnRole.KEY);
-
     private static final int EVENTS_EACH = 5;
     private static final String FINDINGS =
             AuditFindingsTable.OPEN + " OR state = 'duplicated' AND found_at > now() - interval '1 hour'";
@@ -44,7 +34,7 @@ record PipelineLists(InspectedPipeline pipeline) {
         List<Map<String, Object>> items = new ArrayList<>();
         try (Connection connection = pipeline.connect();
                 TopicScanner scanner = new TopicScanner(pipeline.cluster().kafka())) {
-            List<String> columns = columns(connection);
+            LetterSteps steps = steps(connection);
             Optional<String> next = new DeadLetterReader(scanner)
                     .page(
                             connection,
@@ -52,28 +42,24 @@ record PipelineLists(InspectedPipeline pipeline) {
                             pipeline.pipeline().deadLetterTopics(),
                             start,
                             PAGE,
-                            entry -> items.add(item(entry.letter(), columns)));
+                            entry -> items.add(item(entry.letter(), steps)));
             return new Page(items, next.orElse(""));
         }
     }
 
-    private Map<String, Object> item(DeadLetter letter, List<String> columns) {
+    private Map<String, Object> item(DeadLetter letter, LetterSteps steps) {
         return Map.of(
-                "id",
-                letter.id(),
-                "reason",
-                letter.reason(),
-                "message",
-                letter.message(),
-                "time",
-                Instant.ofEpochMilli(letter.record().timestamp()).toString(),
-                "command",
-                redrive(letter.id(), letter.position()) + correction(letter.reason(), columns));
+                "id", letter.id(),
+                "position", letter.record().topic() + " " + letter.position(),
+                "reason", letter.reason(),
+                "message", letter.message(),
+                "time", Instant.ofEpochMilli(letter.record().timestamp()).toString(),
+                "step", steps.of(letter));
     }
 
     Page holds(String start) throws SQLException {
         try (Connection connection = pipeline.connect()) {
-            List<String> columns = columns(connection);
+            LetterSteps steps = steps(connection);
             HoldTables tables = HoldTables.of(
                     connection,
                     table -> pipeline.slot().isEmpty() || pipeline.tables().contains(table),
@@ -83,11 +69,7 @@ record PipelineLists(InspectedPipeline pipeline) {
                     tables
                             .list(connection, pipeline.slots(), Optional.empty(), EVENTS_EACH, PAGE + 1, offset(start))
                             .stream()
-                            .map(held -> Map.<String, Object>of(
-                                    "aggregate",
-                                    held,
-                                    "command",
-                                    redrive(held.letter(), "EVENT_ID") + correction(held.reason(), columns)))
+                            .map(held -> Map.<String, Object>of("aggregate", held, "step", steps.of(held)))
                             .toList());
         }
     }
@@ -121,24 +103,7 @@ record PipelineLists(InspectedPipeline pipeline) {
         }
     }
 
-    /** Uses {@code otherwise} for an id that the command line would take for an option or a file, or that a terminal would act on. */
-    private String redrive(String id, String otherwise) {
-        boolean plain = id.matches("[^-@\\p{C}]\\P{C}{0,199}");
-        return pipeline.hints().complete("outboxctl deadletters redrive") + " "
-                + ShellCommand.quoted(plain ? id : otherwise);
-    }
-
-    /** A shell refuses the placeholder, so no event is published with it. */
-    private String correction(String reason, List<String> columns) {
-        return Optional.ofNullable(WRONG_COLUMNS.get(reason))
-                .flatMap(role -> pipeline.pipeline().routers().stream()
-                        .flatMap(router -> router.column(role, columns).stream())
-                        .findFirst())
-                .map(column -> CommandHints.option("--set", column) + "=<VALUE>")
-                .orElse("");
-    }
-
-    private List<String> columns(Connection connection) throws SQLException {
+    private LetterSteps steps(Connection connection) throws SQLException {
         List<String> columns = new ArrayList<>();
         for (TableName table : pipeline.tables()) {
             columns.addAll(Sql.list(
@@ -147,7 +112,7 @@ record PipelineLists(InspectedPipeline pipeline) {
                     row -> row.getString(1),
                     table.sql()));
         }
-        return columns;
+        return new LetterSteps(pipeline.hints(), pipeline.routers(), columns);
     }
 
     private static long offset(String start) {

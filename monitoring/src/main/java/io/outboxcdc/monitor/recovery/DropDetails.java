@@ -1,8 +1,8 @@
 package io.outboxcdc.monitor.recovery;
 
 import io.outboxcdc.health.alert.AlertRule;
+import io.outboxcdc.health.alert.Diagnosis;
 import io.outboxcdc.monitor.alert.AlertEngine;
-import io.outboxcdc.monitor.alert.Diagnosis;
 
 import java.util.List;
 import java.util.Map;

@@ -1,6 +1,6 @@
 package io.outboxcdc.monitor.serve;
 
-import io.outboxcdc.monitor.alert.Diagnosis;
+import io.outboxcdc.health.alert.Diagnosis;
 import io.outboxcdc.pipeline.Words;
 import io.outboxcdc.service.Answer;
 import io.outboxcdc.service.ReadOnlyServer;
@@ -50,16 +50,16 @@ public record Pages(
                 yield range.isPresent()
                         ? Answer.ok(
                                 JSON,
-                                StatusJson.detail(
-                                        now, clock.instant(), range.get(), pipeline, tokenConfigured, visible))
+                                StatusJson.JSON.writeValueAsString(new PageJson(now, range.get(), pipeline, visible)
+                                        .detail(clock.instant(), tokenConfigured)))
                         : page(path);
             }
         };
     }
 
     /** The status as JSON. It responds with 503 before the first sample, because an empty list would mean that there are no slots. */
-    private static Answer status(View now) {
-        String json = StatusJson.status(now);
+    private static Answer status(View now) throws IOException {
+        String json = StatusJson.JSON.writeValueAsString(StatusJson.of(now));
         return now.equals(View.NONE) ? Answer.unavailable(JSON, json) : Answer.ok(JSON, json);
     }
 

@@ -113,7 +113,7 @@ public record SlotSummary(
         return slot.slot().logical() ? "logical" : "physical";
     }
 
-    private static @Nullable Long limit(ServerFacts server) {
+    static @Nullable Long limit(ServerFacts server) {
         return server.settings().maxSlotWalKeepBytes().stream()
                 .boxed()
                 .findFirst()

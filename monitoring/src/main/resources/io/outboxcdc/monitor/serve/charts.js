@@ -4,6 +4,9 @@
 const BYTE_STEPS = Array.from({ length: 50 }, (_, power) => 2 ** power);
 const CHART_TITLES = { wal: "WAL", lag: "Delivery lag", rate: "Events written" };
 const charts = new Map();
+/** A hidden chart has no width, and keeps its size until it is shown again. */
+const resizing = new ResizeObserver(entries => entries.forEach(({ target }) =>
+  target.clientWidth && charts.get(target)?.setSize({ width: target.clientWidth, height: 170 })));
 
 /** An axis label, as precise as the step between two labels. Both arguments are in seconds. */
 function moment(time, step) {
@@ -52,6 +55,7 @@ function plot(holder, points, columns, ...options) {
     holder.textContent = points.length < 2 ? "Collecting samples" : "";
     if (points.length < 2) return;
     charts.set(holder, newChart(holder, ...options));
+    resizing.observe(holder);
   }
   charts.get(holder).setData([points.map(([time]) => time / 1000), ...columns.map(column => points.map(column))]);
 }
@@ -145,10 +149,9 @@ function removeCard(card) {
   card.querySelectorAll(".chart").forEach(holder => {
     charts.get(holder)?.destroy();
     charts.delete(holder);
+    resizing.unobserve(holder);
   });
   card.remove();
 }
 
-addEventListener("resize", () => charts.forEach(chart =>
-  chart.setSize({ width: chart.root.parentElement.clientWidth, height: 170 })));
 matchMedia("(prefers-color-scheme: dark)").addEventListener("change", () => charts.forEach(chart => chart.redraw()));

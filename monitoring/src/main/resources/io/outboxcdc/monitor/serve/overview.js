@@ -5,7 +5,7 @@ const URGENCY = ["FAILING", "DEGRADED", "UNKNOWN", "HEALTHY", "NOT_MONITORED"];
 const COLUMNS = {
   "Delivery lag": row => row.lag_seconds === undefined ? "–" : lag(row),
   "Events written": row => row.rate === undefined ? "–" : row.rate.toLocaleString([], { maximumFractionDigits: 1 }) + "/s",
-  "Undelivered": row => row.waiting === undefined ? "–" : (row.waiting ? "about " : "") + row.waiting.toLocaleString(),
+  "Undelivered": undelivered,
   "Dead letters": row => row.dead_letters?.toLocaleString() ?? "–",
   "Holds": row => row.holds?.toLocaleString() ?? "–",
   "Audited until": row => row.missing ? row.missing.toLocaleString() + " missing"
@@ -19,11 +19,19 @@ function lag(figures) {
   return figures.lag_seconds < 60 ? "unknown" : "at least " + duration(figures.lag_seconds);
 }
 
+/** The events that wait in the slot are estimated. Dead letters and the events that they hold are counted. */
+function undelivered(row) {
+  const stuck = (row.dead_letters ?? 0) + (row.held_events ?? 0);
+  if (row.waiting === undefined) return stuck ? "at least " + stuck.toLocaleString() : "–";
+  return (row.waiting ? "about " : "") + (row.waiting + stuck).toLocaleString();
+}
+
 function overviewRow(row, linked) {
   const line = element("tr");
   const name = element("th");
   name.scope = "row";
   name.append(linked ? link("#" + new URLSearchParams({ pipeline: row.pipeline }), row.pipeline) : row.pipeline);
+  if (row.reason) name.append(element("small", "reason", row.reason));
   line.append(name, element("td", "state " + HEALTH[row.verdict][0], HEALTH[row.verdict][1]));
   for (const [title, value] of Object.entries(COLUMNS)) {
     const cell = element("td", "", value(row));

@@ -62,7 +62,7 @@ function commandText(command) {
 function copyButton(command) {
   if (!navigator.clipboard) return [];
   const copy = element("button", "", "Copy");
-  copy.addEventListener("click", () => navigator.clipboard.writeText(command).then(() => copy.textContent = "Copied"));
+  copy.dataset.copy = command;
   return [copy];
 }
 
@@ -122,20 +122,34 @@ function tone(state) {
   return state === "UNKNOWN" ? "middling" : "bad";
 }
 
-/** Preserves the focus and a selected command. Other selected text stays as it is, until the selection ends. */
+/**
+ * Makes the parent's children look like these, and changes only what differs. A selection, the focus, a pressed button and an open
+ * disclosure therefore outlast a refresh. An element with `data-key` stands only for one with the same key.
+ */
 function replaceChildren(parent, children) {
-  const selection = getSelection();
-  const selects = !selection.isCollapsed && parent.contains(selection.anchorNode);
-  const code = text => [...parent.querySelectorAll("code")].find(each => each.textContent === text);
-  const command = selects && String(selection).trim();
-  if (selects && !code(command)) return;
-  const controls = () => [...parent.querySelectorAll("a, button, summary")];
-  const focused = controls().indexOf(document.activeElement);
-  const open = [...parent.querySelectorAll("details[open]")].map(details => details.dataset.key);
-  parent.replaceChildren(...children);
-  parent.querySelectorAll("details").forEach(details => details.open = open.includes(details.dataset.key));
-  controls()[focused]?.focus({ preventScroll: true });
-  if (selects && code(command)) selection.selectAllChildren(code(command));
+  children.forEach((wanted, index) => {
+    const rest = [...parent.childNodes].slice(index);
+    const key = wanted.dataset?.key;
+    const position = (key ? rest : rest.slice(0, 1)).findIndex(node => node.nodeName === wanted.nodeName && node.dataset?.key === key);
+    if (position < 0) return parent.insertBefore(wanted, rest[0] ?? null);
+    rest.slice(0, position).forEach(node => node.remove());
+    update(rest[position], wanted);
+  });
+  [...parent.childNodes].slice(children.length).forEach(node => node.remove());
+}
+
+function update(node, wanted) {
+  if (node.nodeType === Node.TEXT_NODE) {
+    if (node.data !== wanted.data) node.data = wanted.data;
+    return;
+  }
+  for (const name of new Set([...node.getAttributeNames(), ...wanted.getAttributeNames()])) {
+    const value = wanted.getAttribute(name);
+    if (name === "open" || node.getAttribute(name) === value) continue;
+    if (value === null) node.removeAttribute(name);
+    else node.setAttribute(name, value);
+  }
+  replaceChildren(node, [...wanted.childNodes]);
 }
 
 function showList(id, items, nothing) {
@@ -149,6 +163,7 @@ function runbook(name, className, text = name) {
 /** The cause and the time left, unless they are the page's headline, then one step and the evidence. */
 function incidentCard(incident, headlined) {
   const card = element("div", "group");
+  card.dataset.key = incident.id;
   const age = incident.subject + ", for " + duration((monitorTime() - incident.since) / 1000);
   if (!headlined) card.append(heading(incident.headline ?? incident.alerts[0]?.summary ?? "Waiting for events to flow again", age));
   if (incident.alerts.length === 0) return card;
@@ -162,9 +177,7 @@ function incidentCard(incident, headlined) {
   const byName = new Map(incident.alerts.map(alert => [alert.name, alert]));
   names.append(...[...byName.values()].map(alert => runbook(alert.name, alert.clearing ? "quiet" : alert.severity === "page" ? "bad" : "middling")));
   const details = element("details");
-  details.dataset.key = incident.id;
   details.append(element("summary", "quiet", "Details"), names, ...incident.alerts.flatMap(alert => advice(alert.description)));
-  if (incident.headline && incident.alerts[0].command) details.append(commandBox(incident.alerts[0].command));
   card.append(details);
   return card;
 }
@@ -177,10 +190,19 @@ function explainsVerdict(incident, detail) {
   return incident.headline && verdict !== "HEALTHY" && (stops || incident.alerts.some(counts));
 }
 
-function showIncidents(incidents, lead, resolved) {
+/** The step for a headline whose alert has yet to fire. */
+function problemCard(problem) {
+  const card = element("div", "group");
+  card.append(...advice("Next: " + problem.fix, "step"), line(runbook(problem.code, "", "Runbook")));
+  return card;
+}
+
+/** The headline's card comes first: that of the `lead` incident, or else that of the `problem`. */
+function showIncidents(incidents, lead, problem, resolved) {
   const ordered = lead ? [lead, ...incidents.filter(incident => incident !== lead)] : incidents;
   const cards = ordered.slice(0, ROWS_PER_PAGE).map(incident => incidentCard(incident, incident === lead));
   if (incidents.length > cards.length) cards.push(element("p", "quiet", "and " + (incidents.length - cards.length) + " more; open a pipeline to see its alerts"));
+  if (problem && !lead) cards.unshift(problemCard(problem));
   replaceChildren(byId("alerts"), cards);
   byId("alerts-section").hidden = cards.length === 0;
   byId("resolved-section").hidden = resolved.length === 0;
@@ -280,6 +302,7 @@ function show(detail) {
   if (detail.time === 0) return showFreshness("", "Waiting for the first sample");
   answered = { now: detail.now, at: performance.now(), sampled: detail.time };
   slotNames = detail.slots.map(slot => slot.slot).filter(name => /^\w+$/.test(name));
+  detail.alerts = detail.alerts.filter(alert => !alert.repaired);
   const stale = showAge();
   if (!stale) showFreshness("", "Sampling; " + count(detail.alerts.length, "active alert"));
   const notices = [...detail.receiver_failures.flatMap(text => advice(text, "bad")), ...detail.notices.flatMap(text => advice(text))];
@@ -295,12 +318,20 @@ function show(detail) {
   const own = alert => !selected || alert.pipelines.includes(selected.pipeline);
   const incidents = detail.incidents
     .map(incident => ({ ...incident, alerts: detail.alerts.filter(alert => alert.incident === incident.id && own(alert)) }))
-    .filter(incident => own(incident) || incident.alerts.length);
-  const lead = stale ? undefined : incidents.find(incident => incident.alerts.length && explainsVerdict(incident, detail));
-  if (lead) showVerdict((selected ?? detail).verdict, lead.headline);
+    .filter(incident => incident.alerts.length || own(incident) && incident.concern === "DELIVERY");
+  // Beside slots that serve no outbox, the front page is still that of the only pipeline.
+  const subject = selected ?? (detail.overview.length === 1 ? detail.overview[0] : undefined);
+  const verdict = (selected ?? detail).verdict;
+  const broken = !stale && verdict !== "HEALTHY" && subject?.verdict === verdict
+    ? detail.slots.find(slot => subject.parts.includes(slotKey(slot)) && slot.problem) : undefined;
+  const lead = stale ? undefined : incidents.find(incident => incident.alerts.length && explainsVerdict(incident, detail))
+    ?? (broken && incidents.find(incident => incident.cause === broken.problem.problem));
+  if (lead) showVerdict(verdict, lead.headline);
+  else if (broken) showVerdict(verdict, [broken.problem.problem, broken.time_left].filter(Boolean).join(" "));
   else if (!stale) showHeadline(detail, rows, detail.alerts.filter(own));
   showOverview(detail.overview, selected);
-  showIncidents(incidents, lead, selected ? detail.resolved.filter(own) : []);
+  showIncidents(incidents, lead, broken?.problem, selected ? detail.resolved.filter(own) : []);
+  showInspection(detail, subject);
   document.querySelectorAll(".pipeline").forEach(part => part.hidden = !selected);
   if (selected) showPipeline(detail, incidents);
 }
@@ -311,10 +342,8 @@ function showPipeline(detail, incidents) {
   const recovers = slot => ["MISSING", "LOST", "OFFSET_GAP"].includes(slot.state);
   const explained = slot => carded(slot) && (slot.quotes_error || recovers(slot));
   const plain = slots.some(slot => !slot.serves_outbox);
-  byId("find-section").hidden = plain;
   byId("connectors-section").hidden = plain && !slots[0].connector;
   showStages(detail);
-  showLists(selected, detail.token_configured);
   document.querySelectorAll("article").forEach(card => selected.parts.includes(card.dataset.key) || removeCard(card));
   slots.forEach(slot => showSlot(slot, explained(slot)));
   showList("connectors", detail.connectors.flatMap(connector => slots
@@ -380,6 +409,8 @@ function restore() {
 
 range.addEventListener("change", () => { remember("range", range.value.slice(1)); load(); });
 addEventListener("hashchange", () => { restore(); load(); });
+addEventListener("click", ({ target }) => target.dataset.copy
+  && navigator.clipboard.writeText(target.dataset.copy).then(() => target.textContent = "Copied"));
 addPager(byId("overview-pager"), step => { overviewPage += step; load(); });
 addPager(byId("wal-pager"), step => { walPage += step; load(); });
 setInterval(showAge, 1000);

@@ -25,13 +25,15 @@ function walTone(slot, alerts) {
   return firing.some(alert => alert.severity === "page") ? "bad" : "middling";
 }
 
-function retainedCell(slot, tone) {
+/** Names the limit by its configured size. The meter also allows for the disk's other files, and so can be fuller. */
+function retainedCell(slot, tone, disk) {
   if (!slot.type || slot.state.toUpperCase() === "LOST") return titledCell("Retained WAL", "retained", "–");
   const limit = walLimit(slot);
   if (limit === Infinity) return titledCell("Retained WAL", "retained", bytes(slot.retained_bytes) + ", no limit");
+  const size = disk < (slot.limit_bytes ?? Infinity) ? bytes(disk) + " disk" : bytes(slot.limit_bytes ?? limit) + " limit";
   const meter = Object.assign(element("meter", tone), { max: limit, value: slot.retained_bytes });
   meter.setAttribute("aria-label", "Share of the limit");
-  return titledCell("Retained WAL", "retained", bytes(slot.retained_bytes) + " of " + bytes(limit), meter);
+  return titledCell("Retained WAL", "retained", bytes(slot.retained_bytes) + " of the " + size, meter);
 }
 
 function walRow(slot, detail) {
@@ -43,9 +45,10 @@ function walRow(slot, detail) {
   const linked = slot.pipeline && slot.pipeline !== selected?.pipeline;
   name.append(linked ? link("#" + new URLSearchParams({ pipeline: slot.pipeline }), label) : label, " ", element("small", "quiet", slot.type));
   const row = element("tr");
+  row.dataset.key = slotKey(slot);
   row.append(name,
     element("td", "state " + (slot.state === "OK" ? "good" : HEALTH[slot.health][0]), slot.state),
-    retainedCell(slot, tone),
+    retainedCell(slot, tone, detail.databases.find(each => each.database === slot.database).disk_bytes),
     titledCell("Time left", slot.eta_seconds !== null && tone ? "state " + tone : "", slot.eta_seconds === null ? "–" : duration(slot.eta_seconds)),
     element("td", "why", watched?.quotes_error ? watched.root_cause : slot.cause));
   return row;

@@ -1,6 +1,7 @@
 package io.outboxcdc.monitor.alert;
 
 import io.outboxcdc.health.alert.AlertRule;
+import io.outboxcdc.health.alert.Diagnosis;
 import io.outboxcdc.health.metric.Measurement;
 import io.outboxcdc.health.metric.Metric;
 import io.outboxcdc.health.state.SlotState;
@@ -14,8 +15,8 @@ import java.util.Map;
 import java.util.Set;
 import java.util.stream.Stream;
 
-import static io.outboxcdc.monitor.alert.Diagnosis.Kind.FINDING;
-import static io.outboxcdc.monitor.alert.Diagnosis.Kind.STEP;
+import static io.outboxcdc.health.alert.Diagnosis.Kind.FINDING;
+import static io.outboxcdc.health.alert.Diagnosis.Kind.STEP;
 import static org.assertj.core.api.Assertions.assertThat;
 
 class AlertEngineTest {

@@ -1,6 +1,7 @@
 package io.outboxcdc.monitor.alert;
 
 import io.outboxcdc.health.alert.AlertRule;
+import io.outboxcdc.health.alert.Diagnosis;
 import org.junit.jupiter.api.Test;
 
 import java.time.Instant;
@@ -8,11 +9,11 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 
-import static io.outboxcdc.monitor.alert.Diagnosis.Kind.BACKGROUND;
-import static io.outboxcdc.monitor.alert.Diagnosis.Kind.CAUSE;
-import static io.outboxcdc.monitor.alert.Diagnosis.Kind.FINDING;
-import static io.outboxcdc.monitor.alert.Diagnosis.Kind.FORECAST;
-import static io.outboxcdc.monitor.alert.Diagnosis.Kind.STEP;
+import static io.outboxcdc.health.alert.Diagnosis.Kind.BACKGROUND;
+import static io.outboxcdc.health.alert.Diagnosis.Kind.CAUSE;
+import static io.outboxcdc.health.alert.Diagnosis.Kind.FINDING;
+import static io.outboxcdc.health.alert.Diagnosis.Kind.FORECAST;
+import static io.outboxcdc.health.alert.Diagnosis.Kind.STEP;
 import static org.assertj.core.api.Assertions.assertThat;
 
 class AlertTest {

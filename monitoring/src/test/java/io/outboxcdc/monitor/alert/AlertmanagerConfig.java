@@ -1,9 +1,10 @@
 package io.outboxcdc.monitor.alert;
 
 import io.outboxcdc.health.alert.AlertRule;
+import io.outboxcdc.health.alert.Fault;
 import io.outboxcdc.health.alert.Severity;
-import io.outboxcdc.monitor.incident.Fault;
 
+import java.util.Comparator;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.stream.Collectors;
@@ -32,12 +33,33 @@ final class AlertmanagerConfig {
             inhibit_rules:
             """.formatted(Fault.class.getName());
 
+    /** An alert can only inhibit those that fire after it. A rule that is not listed follows these, in the order of its declaration. */
+    private static final List<AlertRule> FIRST_TO_FIRE = List.of(
+            AlertRule.SLOT_LOST,
+            AlertRule.SLOT_LOST_SOON,
+            AlertRule.READER_MISSING,
+            AlertRule.TASK_FAILS_AGAIN,
+            AlertRule.HEARTBEAT_DEAD,
+            AlertRule.HUNG_CLIENT,
+            AlertRule.HEARTBEAT_OLD,
+            AlertRule.STALLED_DOWNSTREAM,
+            AlertRule.PREFLIGHT);
+
     private AlertmanagerConfig() {}
+
+    /** The pages come first. */
+    private static List<AlertRule> rules(Fault fault) {
+        return Stream.concat(FIRST_TO_FIRE.stream(), Stream.of(AlertRule.values()))
+                .distinct()
+                .filter(rule -> rule.fault() == fault)
+                .sorted(Comparator.comparing(AlertRule::severity))
+                .toList();
+    }
 
     static String yaml() {
         StringBuilder yaml = new StringBuilder(ROUTES);
         for (Fault fault : Fault.values()) {
-            for (AlertRule source : fault.rules()) {
+            for (AlertRule source : rules(fault)) {
                 targets(fault, source)
                         .collect(Collectors.groupingBy(
                                 target -> sharedLabels(source, target), LinkedHashMap::new, Collectors.toList()))
@@ -48,10 +70,10 @@ final class AlertmanagerConfig {
     }
 
     private static Stream<AlertRule> targets(Fault fault, AlertRule source) {
-        Stream<AlertRule> later = fault.rules().stream()
-                .skip(fault.rules().indexOf(source) + 1L)
+        Stream<AlertRule> later = rules(fault).stream()
+                .skip(rules(fault).indexOf(source) + 1L)
                 .filter(target -> fault.isSymptom() || source.severity() == Severity.PAGE);
-        Stream<AlertRule> explained = fault.explains().stream().flatMap(other -> other.rules().stream());
+        Stream<AlertRule> explained = fault.explains().stream().flatMap(other -> rules(other).stream());
         return Stream.concat(later, explained)
                 .filter(target -> source.severity().isAtLeast(target.severity()))
                 .filter(target -> fault == Fault.KAFKA_OUTAGE

@@ -1,8 +1,8 @@
 package io.outboxcdc.monitor.alert;
 
 import io.outboxcdc.health.alert.AlertRule;
+import io.outboxcdc.health.alert.AlertRule.Headroom;
 import io.outboxcdc.health.alert.Condition;
-import io.outboxcdc.health.alert.Headroom;
 import io.outboxcdc.health.alert.Severity;
 import io.outboxcdc.health.metric.Metric;
 import io.outboxcdc.health.state.Forecast;
@@ -54,7 +54,7 @@ final class PrometheusRules {
                 .filter(unknown -> !unknown.equals(rule.condition()))
                 .map(unknown -> firingWhile(rule, unknown, Promql.of(unknown)));
         Stream<String> paused =
-                Headroom.of(rule).stream().map(headroom -> firingWhile(rule, rule.condition(), pause(headroom)));
+                rule.headroom().stream().map(headroom -> firingWhile(rule, rule.condition(), pause(headroom)));
         String kept = Stream.concat(unread, paused).collect(Collectors.joining());
         return kept.isEmpty() ? condition : "(" + condition + ")" + kept;
     }

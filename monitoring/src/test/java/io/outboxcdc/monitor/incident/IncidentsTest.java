@@ -7,7 +7,6 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.EnumSource;
 
 import java.io.IOException;
-import java.util.stream.Stream;
 
 import static io.outboxcdc.health.alert.AlertRule.DEAD_LETTERS_UNRESOLVED;
 import static io.outboxcdc.health.alert.AlertRule.DISK_FULL_IN_HOURS;
@@ -30,12 +29,6 @@ import static org.assertj.core.api.Assertions.assertThat;
 class IncidentsTest {
 
     private final Timeline timeline = new Timeline();
-
-    @Test
-    void everyRuleBelongsToOneFault() {
-        assertThat(Stream.of(Fault.values()).flatMap(fault -> fault.rules().stream()))
-                .containsExactlyInAnyOrder(AlertRule.values());
-    }
 
     @Test
     void aKafkaOutageIsOneIncidentForAllPipelinesUntilTheyDeliver() {

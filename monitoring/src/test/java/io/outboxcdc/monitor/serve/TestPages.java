@@ -1,8 +1,10 @@
 package io.outboxcdc.monitor.serve;
 
 import com.fasterxml.jackson.databind.JsonNode;
-import com.fasterxml.jackson.databind.node.ArrayNode;
-import com.fasterxml.jackson.databind.node.JsonNodeFactory;
+
+import java.time.Instant;
+import java.util.Optional;
+import java.util.function.UnaryOperator;
 
 /** The page's data, for the tests of other packages. */
 public final class TestPages {
@@ -11,8 +13,8 @@ public final class TestPages {
 
     /** The first pipeline's row. */
     public static JsonNode overview(View view) {
-        ArrayNode rows = JsonNodeFactory.instance.arrayNode();
-        new PipelineRows(view).addTo(rows);
-        return rows.required(0);
+        PageJson page = new PageJson(view, ChartRange.HOUR, Optional.empty(), UnaryOperator.identity());
+        return StatusJson.JSON.valueToTree(
+                page.detail(Instant.EPOCH, false).overview().getFirst());
     }
 }

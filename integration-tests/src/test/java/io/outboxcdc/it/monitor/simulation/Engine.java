@@ -1,6 +1,7 @@
 package io.outboxcdc.it.monitor.simulation;
 
 import io.outboxcdc.health.alert.AlertRule;
+import io.outboxcdc.health.alert.Diagnosis;
 import io.outboxcdc.health.alert.Severity;
 import io.outboxcdc.health.metric.KafkaHistory;
 import io.outboxcdc.health.metric.Measurement;
@@ -9,6 +10,7 @@ import io.outboxcdc.health.sample.Evaluator;
 import io.outboxcdc.health.sample.HealthSample;
 import io.outboxcdc.health.sample.Sampler;
 import io.outboxcdc.health.sample.SlotStatus;
+import io.outboxcdc.health.state.ConnectorView;
 import io.outboxcdc.health.state.Forecast;
 import io.outboxcdc.health.state.OpenWriter;
 import io.outboxcdc.health.state.OutboxWrites;
@@ -20,7 +22,6 @@ import io.outboxcdc.health.state.WalCleanup;
 import io.outboxcdc.it.fixture.TestMonitors;
 import io.outboxcdc.monitor.alert.Alert;
 import io.outboxcdc.monitor.alert.AlertEngine;
-import io.outboxcdc.monitor.alert.Diagnosis;
 import io.outboxcdc.monitor.incident.Incident;
 import io.outboxcdc.monitor.incident.Incidents;
 import io.outboxcdc.monitor.incident.Notification;
@@ -88,8 +89,8 @@ final class Engine {
     Engine(Client client, OptionalLong limit) {
         this.client = client;
         this.limit = limit;
-        this.inputs =
-                List.of(new Evaluator.Input(client.expected(), Optional.empty(), Optional.empty(), Optional.empty()));
+        this.inputs = List.of(
+                new Evaluator.Input(client.expected(), new ConnectorView.NotWatched(), Optional.empty(), Optional.empty()));
     }
 
     void setLimit(long bytes) {

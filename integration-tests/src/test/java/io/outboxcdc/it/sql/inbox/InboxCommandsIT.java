@@ -114,8 +114,8 @@ class InboxCommandsIT extends EachPostgresVersion {
                     .until(() -> TestMonitors.page(monitor.url(), "api/detail").contains("OutboxInboxParked"));
             assertThat(TestMonitors.page(monitor.url(), "metrics"))
                     .contains("outbox_slot_inbox_parked_messages{database=\"test\"} 1");
-            assertThat(TestMonitors.json(monitor.url(), "api/detail").findValuesAsText("command"))
-                    .contains("outboxctl inbox list --table '\"public\".\"Mail In\"'");
+            assertThat(TestMonitors.json(monitor.url(), "api/detail").findValuesAsText("step"))
+                    .contains("Run outboxctl inbox list --table '\"public\".\"Mail In\"'.");
             assertThat(inbox(2, "list")).contains(table.sql());
 
             inbox(0, "retry --all --yes --table=public.\"Mail In\"");

@@ -4,6 +4,7 @@ import com.fasterxml.jackson.databind.JsonNode;
 import io.outboxcdc.health.read.DatabaseTarget;
 import io.outboxcdc.health.read.PostgresReader;
 import io.outboxcdc.health.sample.Evaluator;
+import io.outboxcdc.health.state.ConnectorView;
 import io.outboxcdc.health.state.Forecast;
 import io.outboxcdc.health.state.ServerFacts;
 import io.outboxcdc.health.state.Thresholds;
@@ -168,7 +169,10 @@ class ForecastIT {
                     TestMonitors.target("db", server.address().jdbcUrl(), "postgres", List.of(), List.of());
             Evaluator evaluator = new Evaluator(List.of(target), Thresholds.USUAL, Duration.ofSeconds(5));
             List<Evaluator.Input> slot = List.of(new Evaluator.Input(
-                    ExpectedSlot.discovered("db", "stalled"), Optional.empty(), Optional.empty(), Optional.empty()));
+                    ExpectedSlot.discovered("db", "stalled"),
+                    new ConnectorView.NotWatched(),
+                    Optional.empty(),
+                    Optional.empty()));
             List<Forecast> forecasts = new ArrayList<>();
             Instant start = Instant.now();
             try (PostgresReader reader = new PostgresReader(target)) {

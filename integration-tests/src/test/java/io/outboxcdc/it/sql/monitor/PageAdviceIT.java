@@ -4,6 +4,8 @@ import com.microsoft.playwright.Browser;
 import com.microsoft.playwright.BrowserType;
 import com.microsoft.playwright.Page;
 import com.microsoft.playwright.Playwright;
+import com.microsoft.playwright.Request;
+import com.microsoft.playwright.Route;
 import com.microsoft.playwright.assertions.PlaywrightAssertions;
 import io.outboxcdc.it.fixture.ConnectorVariant;
 import io.outboxcdc.it.fixture.MockConnect;
@@ -28,6 +30,7 @@ import java.sql.Statement;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
+import java.util.regex.Pattern;
 
 import static com.microsoft.playwright.assertions.PlaywrightAssertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThat;
@@ -36,6 +39,8 @@ import static org.assertj.core.api.Assertions.assertThat;
 @Tag("ci")
 @RequiresProgram("chromium")
 class PageAdviceIT extends EachPostgresVersion {
+
+    private static final String TOKEN = "token-of-a-test-4711";
 
     private static Playwright playwright;
     private static Browser browser;
@@ -155,6 +160,165 @@ class PageAdviceIT extends EachPostgresVersion {
                 assertThat(page.locator("#alerts .names").first()).containsText("OutboxDiskFullInMinutes");
             }
         }
+    }
+
+    @Test
+    void theLookupStaysOnTheFrontPageBesideASecondSlot() throws Exception {
+        try (SlotMonitor monitor = monitorWithSecondSlot("http.token=" + TOKEN);
+                Page page = open(monitor)) {
+            assertThat(page.locator("#wal tbody tr")).hasCount(2);
+            assertThat(page.getByLabel("Event id")).isVisible();
+
+            Request lookup =
+                    page.waitForRequest("**/api/pipeline/event*", () -> page.navigate(monitor.url() + "#event=4711"));
+            assertThat(lookup.url()).contains("outbox", "id=4711");
+            assertThat(page.locator("#event")).containsText("http.token");
+        }
+    }
+
+    @Test
+    void unlockingLeadsToTheLookup() throws Exception {
+        try (SlotMonitor monitor = monitor(database.url("postgres"), "http.token=" + TOKEN);
+                Page page = open(monitor)) {
+            page.getByLabel("Event id").fill("4711");
+            page.getByLabel("Event id").press("Enter");
+            page.getByLabel("Token").fill(TOKEN);
+            page.getByLabel("Token").press("Enter");
+
+            assertThat(page.getByLabel("Token")).isHidden();
+            assertThat(page.getByLabel("Event id")).isFocused();
+        }
+    }
+
+    @Test
+    void aLookupEndsInTimeAndItsResultSaysWhenItWasRead() throws Exception {
+        try (SlotMonitor monitor = monitor(database.url("postgres"), "http.token=" + TOKEN);
+                Page page = browser.newPage()) {
+            page.clock().install();
+            page.route("**/api/pipeline/event*id=slow", _ -> {});
+            page.route(
+                    "**/api/pipeline/event*id=found", route -> route.fulfill(new Route.FulfillOptions().setBody("""
+                    {"status": "delivered", "explanation": "", "rows": [], "records": [], "groups": [], "notes": []}""")));
+
+            page.navigate(monitor.url() + "#event=slow");
+            assertThat(page.locator("#event")).hasText("Searching");
+            page.clock().fastForward(30_000);
+            assertThat(page.locator("#event")).containsText("has not answered");
+
+            page.navigate(monitor.url() + "#event=found");
+            assertThat(page.locator("#event"))
+                    .containsText(Pattern.compile("delivered.*Looked up .*\\d:\\d\\d:\\d\\d"));
+        }
+    }
+
+    @Test
+    void aSelectedWordDoesNotFreezeTheSlotTable() throws Exception {
+        try (SlotMonitor monitor = monitor(database.url("postgres"), "sample.interval=1s");
+                Page page = open(monitor)) {
+            assertThat(page.locator("#wal .state").first()).hasText("INACTIVE");
+            page.locator("#wal tbody th")
+                    .evaluate("name => getSelection().setBaseAndExtent(name.firstChild, 0, name.firstChild, 6)");
+
+            database.run("SELECT pg_drop_replication_slot('outbox')");
+
+            assertThat(page.locator("#wal .state").first()).hasText("MISSING");
+            assertThat(page.evaluate("String(getSelection())")).isEqualTo("outbox");
+        }
+    }
+
+    @Test
+    void aClickOnCopySurvivesARefresh() throws Exception {
+        database.run("SELECT pg_drop_replication_slot('outbox')");
+
+        try (SlotMonitor monitor = monitor(database.url("postgres"));
+                Page page = open(monitor)) {
+            page.context().grantPermissions(List.of("clipboard-read", "clipboard-write"));
+            page.evaluate("navigator.clipboard.writeText('')");
+            page.locator("#alerts .step button").first().hover();
+            page.mouse().down();
+            page.evaluate("load()");
+            page.mouse().up();
+
+            page.waitForCondition(
+                    () -> !page.evaluate("navigator.clipboard.readText()").equals(""));
+        }
+    }
+
+    @Test
+    void theChartsFitAWindowThatWasResizedInAnotherView() throws Exception {
+        try (SlotMonitor monitor = monitorWithSecondSlot("sample.interval=1s");
+                Page page = open(monitor)) {
+            page.locator("#overview a").click();
+            assertThat(page.locator("article .wal canvas")).isVisible();
+            page.locator("#all a").click();
+            assertThat(page.locator("article")).isHidden();
+
+            page.setViewportSize(700, 800);
+            page.evaluate("load()");
+            page.locator("#overview a").click();
+
+            page.waitForCondition(
+                    () -> (int) page.locator("article .wal .u-wrap").evaluate("chart => chart.clientWidth") > 200);
+        }
+    }
+
+    @Test
+    void theDiskHasOneSizeAndTheTermsAreExplained() throws Exception {
+        try (SlotMonitor monitor = monitor(database.url("postgres"), "database.main.wal.volume=900MB");
+                Page page = open(monitor)) {
+            assertThat(page.locator("#wal .retained")).containsText("of the 900 MB disk");
+            assertThat(page.locator("#jobs-title")).not().containsText("Not running");
+            assertThat(page.locator("#terms dt"))
+                    .containsText(new String[] {"Undelivered", "Holds", "Audited until", "Inconclusive"});
+        }
+    }
+
+    @Test
+    void aPipelineThatFailsForAnotherTeamsSlotNamesThatSlot() throws Exception {
+        try (WalIncident incident = new WalIncident(folder, PostgresVersion.PG18)) {
+            incident.primary.run("SELECT pg_create_physical_replication_slot('their_slot', true)");
+            incident.primary.run(
+                    "SELECT pg_logical_emit_message(true, 'batch', repeat('x', 1 << 20)) FROM generate_series(1, 70)");
+            incident.watch("database.main.wal.volume=100MB", "database.main.slots=outbox");
+
+            try (Page page = open(incident.monitor)) {
+                assertThat(page.locator("#overview .reason")).containsText("their_slot");
+            }
+        }
+    }
+
+    /** Until its own alert fires, the cause of a new fault has no incident. */
+    @Test
+    void theStepOfTheHeadlinePrecedesThatOfAnOlderAlert() throws Exception {
+        deploy("PAUSED");
+
+        try (SlotMonitor monitor = monitorWithConnect("alert.OutboxPreflight.for=0s");
+                Page page = open(monitor)) {
+            assertThat(page.locator("#alerts")).containsText("OutboxPreflight");
+            assertThat(page.locator("#verdict")).containsText("Nothing reads replication slot outbox");
+            assertThat(page.locator("#alerts .step").first()).containsText("Get the connector running");
+        }
+    }
+
+    @Test
+    void eventsAreNotCalledSafeAfterARecordedDeletion() throws Exception {
+        database.run(
+                "INSERT INTO outbox (aggregate_type, aggregate_id, payload) VALUES ('order', '1', '1')",
+                "DELETE FROM outbox",
+                "SELECT pg_drop_replication_slot('outbox')");
+
+        try (SlotMonitor monitor = monitor(database.url("postgres"));
+                Page page = open(monitor)) {
+            assertThat(page.locator("#alerts .step code")).hasText("outboxctl slot recover outbox --accept-loss");
+            assertThat(page.locator("#alerts").innerText())
+                    .contains("were deleted", "may be missing")
+                    .doesNotContain("safe");
+        }
+    }
+
+    private SlotMonitor monitorWithSecondSlot(String option) throws Exception {
+        database.run("SELECT pg_create_logical_replication_slot('second', 'pgoutput')");
+        return TestMonitors.start(folder, Map.of("JDBC_URL", database.url("postgres")), List.of(option));
     }
 
     private void deploy(String state) {

@@ -1,6 +1,7 @@
 package io.outboxcdc.it.sql.monitor;
 
 import io.outboxcdc.health.read.PostgresReader;
+import io.outboxcdc.health.state.ConnectorView;
 import io.outboxcdc.health.state.Observation;
 import io.outboxcdc.health.state.OutboxFacts;
 import io.outboxcdc.health.state.OutboxFacts.Partition;
@@ -443,7 +444,7 @@ class SlotReadingIT extends EachPostgresVersion {
                         Instant.now(),
                         expected(),
                         Reading.known(facts),
-                        Optional.empty(),
+                        new ConnectorView.NotWatched(),
                         reader.head(),
                         Optional.empty(),
                         Optional.empty(),

@@ -2,7 +2,7 @@ package io.outboxcdc.it.sql.monitor;
 
 import com.fasterxml.jackson.databind.JsonNode;
 import io.outboxcdc.health.alert.AlertRule;
-import io.outboxcdc.health.state.Remedy;
+import io.outboxcdc.health.state.Steps;
 import io.outboxcdc.it.fixture.Shell;
 import io.outboxcdc.it.fixture.TestMonitors;
 import io.outboxcdc.it.sql.fixture.BaseBackup;
@@ -245,7 +245,7 @@ final class WalIncident implements AutoCloseable {
 
     void runStatementsOf(String advice) throws SQLException {
         String[] statements =
-                advice.lines().filter(Remedy::isStatement).distinct().toArray(String[]::new);
+                advice.lines().filter(Steps::isStatement).distinct().toArray(String[]::new);
         assertThat(statements).as(advice).isNotEmpty();
         watched.run(statements);
     }

@@ -1,9 +1,10 @@
-package io.outboxcdc.monitor.alert;
+package io.outboxcdc.health.alert;
 
 import com.fasterxml.jackson.annotation.JsonCreator;
 import com.fasterxml.jackson.annotation.JsonValue;
-import io.outboxcdc.health.alert.AlertRule;
-import io.outboxcdc.health.state.Remedy;
+import io.outboxcdc.health.state.Steps;
+import io.outboxcdc.pipeline.Problem;
+import io.outboxcdc.pipeline.Step;
 import io.outboxcdc.pipeline.Words;
 
 import java.util.Comparator;
@@ -13,6 +14,7 @@ import java.util.Optional;
 import java.util.Set;
 import java.util.function.Predicate;
 import java.util.function.UnaryOperator;
+import java.util.regex.Pattern;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
 
@@ -30,7 +32,9 @@ public record Diagnosis(List<Part> parts, Optional<AlertRule> runbook, boolean m
     public static final String FOLLOW_RUNBOOK = "Follow the runbook.";
 
     /** Begins the stored text of a clearing alert, so it is part of the state file's format. */
-    static final String CLEAR_SINCE = "The condition has been clear since ";
+    public static final String CLEAR_SINCE = "The condition has been clear since ";
+
+    private static final Pattern NAMES_EVENT = Pattern.compile("(?i)\\b(event|row|id)\\b");
 
     public enum Kind {
         /** The condition has ended, and the alert only waits to resolve. */
@@ -55,6 +59,15 @@ public record Diagnosis(List<Part> parts, Optional<AlertRule> runbook, boolean m
         return NONE.with(kind, text);
     }
 
+    static Diagnosis finding(String text) {
+        return of(Kind.FINDING, text);
+    }
+
+    /** Whether the recovery service's report may have an event's id. */
+    public static boolean namesEvent(String message) {
+        return NAMES_EVENT.matcher(message).find();
+    }
+
     public static Diagnosis cause(AlertRule runbook, String sentence) {
         return new Diagnosis(List.of(new Part(Kind.CAUSE, sentence)), Optional.of(runbook), false);
     }
@@ -74,8 +87,31 @@ public record Diagnosis(List<Part> parts, Optional<AlertRule> runbook, boolean m
         return with(kind, text.orElse(""));
     }
 
-    public Diagnosis with(Remedy remedy) {
-        return step(remedy.step()).step(remedy.further());
+    Diagnosis with(List<Step> steps) {
+        return and(withParts(steps.stream().map(step -> new Part(Kind.STEP, step.text()))));
+    }
+
+    /** Adds to the next step what cannot wait for its effect. A notification prints only that step. */
+    Diagnosis urging(String measure) {
+        Optional<Part> next = first(Kind.STEP).map(text -> new Part(Kind.STEP, text));
+        if (measure.isEmpty() || next.isEmpty()) {
+            return step(measure);
+        }
+        Part both = new Part(Kind.STEP, Steps.paragraphs(next.get().text + "\n" + measure));
+        return withParts(parts.stream().map(part -> part.equals(next.get()) ? both : part));
+    }
+
+    /** The cause and the steps without the evidence, under the name of the runbook's section. Empty if the cause is unknown. */
+    Optional<Problem> problem(String subject) {
+        Diagnosis steps = first(Kind.STEP).isPresent() ? only(Kind.STEP) : NONE.step(FOLLOW_RUNBOOK);
+        return runbook.map(rule -> new Problem(
+                rule.alertName(),
+                rule.severity() == Severity.PAGE ? Problem.Level.ERROR : Problem.Level.WARNING,
+                subject,
+                first(Kind.CAUSE).orElse(rule.summary() + "."),
+                steps.parts.stream()
+                        .<Step>map(part -> new Step.Advice(part.text))
+                        .toList()));
     }
 
     public Diagnosis step(String text) {
@@ -83,7 +119,7 @@ public record Diagnosis(List<Part> parts, Optional<AlertRule> runbook, boolean m
     }
 
     public Diagnosis quoting(Optional<String> error) {
-        return with(Kind.ERROR, error.map(Words::sentence).map(Remedy::inline));
+        return with(Kind.ERROR, error.map(Words::sentence).map(Steps::inline));
     }
 
     /** Adds the other's parts after those of the same kind, unless they are empty or already there. */
