@@ -16,7 +16,7 @@ import io.outboxcdc.health.state.SampleBuilder;
 import io.outboxcdc.health.state.ServerFacts;
 import io.outboxcdc.health.state.ServerFacts.Holder;
 import io.outboxcdc.health.state.SlotFacts;
-import io.outboxcdc.health.state.SlotIdentity;
+import io.outboxcdc.health.state.SlotFacts.SlotIdentity;
 import io.outboxcdc.health.state.SlotState;
 import io.outboxcdc.health.state.Thresholds;
 import io.outboxcdc.health.state.WalCleanup;

@@ -1,7 +1,7 @@
 package io.outboxcdc.health.read;
 
-import io.outboxcdc.health.state.OutboxWrites;
 import io.outboxcdc.health.state.PublicationFacts;
+import io.outboxcdc.health.state.PublicationFacts.OutboxWrites;
 import io.outboxcdc.pipeline.connect.reader.ConnectorFacts;
 import io.outboxcdc.pipeline.model.ExpectedSlot;
 import io.outboxcdc.pipeline.model.Pipeline;

@@ -2,8 +2,8 @@ package io.outboxcdc.health.read;
 
 import io.outboxcdc.health.state.SlotFacts;
 import io.outboxcdc.health.state.SlotFacts.Decoding;
+import io.outboxcdc.health.state.SlotFacts.SlotIdentity;
 import io.outboxcdc.health.state.SlotFacts.Walsender;
-import io.outboxcdc.health.state.SlotIdentity;
 import io.outboxcdc.pipeline.postgres.catalog.ReplicationSlot;
 import io.outboxcdc.sql.internal.task.Lsn;
 

@@ -14,6 +14,7 @@ import io.outboxcdc.pipeline.connect.reader.ConnectorFacts;
 import io.outboxcdc.pipeline.model.ExpectedSlot;
 import io.outboxcdc.sql.internal.task.ServerIdentity;
 
+import java.time.Duration;
 import java.util.HashMap;
 import java.util.HashSet;
 import java.util.LinkedHashMap;
@@ -22,6 +23,8 @@ import java.util.Map;
 import java.util.Objects;
 import java.util.Optional;
 import java.util.Set;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.Executor;
 import java.util.function.Predicate;
 import java.util.function.Supplier;
 
@@ -182,5 +185,31 @@ final class IdentityWatch {
 
     private ConnectTarget target(ClusterStatus cluster) {
         return sources.cluster(cluster.name()).target();
+    }
+
+    /** The latest answer of a slow source. Only the first attempt delays a sample, and a silence keeps the earlier answer. */
+    private static final class RepeatedQuestion<T> {
+
+        private static final Duration INTERVAL = Duration.ofSeconds(30);
+
+        private volatile Optional<T> answer;
+        private CompletableFuture<?> pending = CompletableFuture.completedFuture(true);
+        private long askedAt;
+
+        RepeatedQuestion(Supplier<Optional<T>> source) {
+            answer = source.get();
+            askedAt = System.nanoTime();
+        }
+
+        Optional<T> answer() {
+            return answer;
+        }
+
+        void repeatIfDue(Supplier<Optional<T>> source, Executor threads) {
+            if (pending.isDone() && System.nanoTime() - askedAt >= INTERVAL.toNanos()) {
+                askedAt = System.nanoTime();
+                pending = CompletableFuture.runAsync(() -> answer = source.get().or(this::answer), threads);
+            }
+        }
     }
 }

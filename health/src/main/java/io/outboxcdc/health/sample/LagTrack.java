@@ -1,10 +1,10 @@
 package io.outboxcdc.health.sample;
 
 import io.outboxcdc.health.state.DeliveryLag;
+import io.outboxcdc.health.state.DeliveryLag.Resumption;
 import io.outboxcdc.health.state.Growth;
 import io.outboxcdc.health.state.IdleDetector;
 import io.outboxcdc.health.state.Observation;
-import io.outboxcdc.health.state.Resumption;
 import io.outboxcdc.health.state.Schedule;
 import io.outboxcdc.health.state.SlotFacts;
 import io.outboxcdc.health.state.Thresholds;

@@ -1,6 +1,7 @@
 package io.outboxcdc.health.sample;
 
 import io.outboxcdc.health.read.DatabaseTarget;
+import io.outboxcdc.health.sample.SlotStatus.Imminence;
 import io.outboxcdc.health.state.Forecast;
 import io.outboxcdc.health.state.Growth;
 import io.outboxcdc.health.state.Promotion;

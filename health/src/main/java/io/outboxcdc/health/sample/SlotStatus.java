@@ -11,6 +11,7 @@ import io.outboxcdc.health.state.TimeLag;
 import io.outboxcdc.pipeline.connect.ReportedState;
 import io.outboxcdc.pipeline.model.ExpectedSlot;
 
+import java.time.Duration;
 import java.time.Instant;
 import java.util.Optional;
 import java.util.OptionalDouble;
@@ -128,5 +129,31 @@ public record SlotStatus(StateFinding finding, Instant since, Observation observ
         return measures.unconfirmedBytes == 0
                 ? 0
                 : Math.max(0, observation.standstill().toMillis() / 1000.0);
+    }
+
+    /**
+     * Whether a limit is too near to find and fix a cause first. Each burst of writes moves a forecast across that threshold, and
+     * the next step must not change with it. So the limit stays imminent until the headroom grows, or the bursts end. Not thread-safe.
+     */
+    static final class Imminence {
+
+        private static final Duration LONGEST_PAUSE = Duration.ofMinutes(30);
+
+        private Optional<Instant> lastImminent = Optional.empty();
+        private double leastHeadroom;
+
+        /** Adds a sample. {@code headroom} is in bytes, and infinite if nothing approaches the limit. */
+        boolean after(Instant now, OptionalDouble secondsLeft, double headroom) {
+            if (EscalationPolicy.isImminent(secondsLeft)) {
+                lastImminent = Optional.of(now);
+                leastHeadroom = Math.max(0, headroom);
+                return true;
+            }
+            leastHeadroom = Math.max(0, Math.min(leastHeadroom, headroom));
+            lastImminent = lastImminent
+                    .filter(any -> Double.isFinite(headroom) && headroom <= leastHeadroom * Forecast.HEADROOM_GROWN)
+                    .filter(time -> Duration.between(time, now).abs().compareTo(LONGEST_PAUSE) < 0);
+            return lastImminent.isPresent();
+        }
     }
 }

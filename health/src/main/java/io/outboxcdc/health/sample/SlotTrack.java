@@ -1,5 +1,6 @@
 package io.outboxcdc.health.sample;
 
+import io.outboxcdc.health.sample.SlotStatus.Imminence;
 import io.outboxcdc.health.sample.SlotStatus.Measures;
 import io.outboxcdc.health.state.AcceptedFilter;
 import io.outboxcdc.health.state.Forecast;

@@ -1,5 +1,6 @@
 package io.outboxcdc.health.state;
 
+import io.outboxcdc.health.state.PublicationFacts.OutboxWrites;
 import io.outboxcdc.pipeline.connect.offset.RecoveryProgress;
 
 import java.time.Duration;

@@ -1,5 +1,6 @@
 package io.outboxcdc.health.state;
 
+import io.outboxcdc.health.state.ExcludedRows.ComparedRows;
 import io.outboxcdc.pipeline.Problem;
 import io.outboxcdc.pipeline.Reading;
 import io.outboxcdc.pipeline.binding.Misdirection;

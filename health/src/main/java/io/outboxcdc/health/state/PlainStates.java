@@ -4,10 +4,14 @@ import io.outboxcdc.pipeline.check.finding.DestructiveStep;
 import io.outboxcdc.pipeline.check.finding.Evidence;
 import io.outboxcdc.pipeline.model.ExpectedSlot;
 
+import java.time.Duration;
 import java.util.Optional;
 
 /** The states of a slot whose client may be anything: a standby, a subscription, or a CDC program. */
 final class PlainStates {
+
+    /** Outlasts a deployment, a failover and most maintenance. */
+    private static final Duration ABANDONED_AFTER = Duration.ofMinutes(45);
 
     private PlainStates() {}
 
@@ -52,15 +56,13 @@ final class PlainStates {
                                                 : "")
                                         + "Start " + client + ", or read its log if it is running."
                                         + ifScheduled(sample),
-                                SlotRemoval.offer(sample));
+                                removal(sample));
                     case HUNG_CLIENT, STALLED_DOWNSTREAM, BACKPRESSURE ->
                         sample.waitsForDecoding()
                                 ? finding.steps()
-                                : Steps.of("Check " + client + " and its log.", SlotRemoval.offer(sample));
+                                : Steps.of("Check " + client + " and its log.", removal(sample));
                     case RETAINING_WAL ->
-                        Steps.of(
-                                whereToLook(sample.slot().orElseThrow()).orElse(finding.next()),
-                                SlotRemoval.offer(sample));
+                        Steps.of(whereToLook(sample.slot().orElseThrow()).orElse(finding.next()), removal(sample));
                     default -> finding.steps();
                 });
     }
@@ -112,5 +114,44 @@ final class PlainStates {
 
     private static boolean isOnStandby(Observation sample) {
         return sample.server().value().filter(ServerFacts::inRecovery).isPresent();
+    }
+
+    /** The last step of the advice, which offers to remove the slot; empty text without evidence. */
+    private static String removal(Observation sample) {
+        SlotFacts slot = sample.slot().orElseThrow();
+        boolean connects = slot.active() || sample.isReconnecting();
+        return evidence(sample, slot)
+                .map(DestructiveStep::new)
+                .map(step -> slot.temporary()
+                        ? step.endTemporarySlot(slot.name())
+                        : slot.slot().logical() || connects
+                                ? step.dropSlot(slot.name(), connects)
+                                : step.dropStandbySlot(slot.name()))
+                .orElse("");
+    }
+
+    private static Optional<Evidence> evidence(Observation sample, SlotFacts slot) {
+        ServerFacts server = sample.server().value().orElseThrow();
+        // WAL that the client has confirmed is retained for another reason.
+        if (slot.slot().synced() || slot.unconfirmedBytes(server.flushed()) <= slot.heldBeforeConfirmBytes()) {
+            return Optional.empty();
+        }
+        Retention retention = sample.retention();
+        return Evidence.noProgress("The slot", retention.progress().stalledSeconds(), ABANDONED_AFTER)
+                .filter(any -> retention.isOverdue() && !isInUse(sample, slot))
+                .or(() -> Evidence.nearLimit(
+                        slot.retainedBytes(server.head()),
+                        Retention.Limits.of(server, true).space()));
+    }
+
+    /** Whether something shows that the slot is needed, although it does not advance. */
+    private static boolean isInUse(Observation sample, SlotFacts slot) {
+        boolean idleSession =
+                slot.walsender().flatMap(SlotFacts.Walsender::waitEvent).equals(Optional.of("ClientRead"));
+        return slot.copiesTable()
+                || slot.released()
+                || (slot.temporary() && !idleSession)
+                || sample.waitsForDecoding()
+                || sample.connectorFacts().isPresent();
     }
 }

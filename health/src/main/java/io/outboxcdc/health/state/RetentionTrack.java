@@ -1,5 +1,6 @@
 package io.outboxcdc.health.state;
 
+import io.outboxcdc.health.state.Growth.BacklogTrend;
 import io.outboxcdc.health.state.ServerFacts.Holder;
 import io.outboxcdc.health.state.TimeSeries.Point;
 import io.outboxcdc.pipeline.connect.offset.Cadence;
@@ -8,6 +9,7 @@ import java.time.Instant;
 import java.util.ArrayDeque;
 import java.util.Deque;
 import java.util.Iterator;
+import java.util.OptionalLong;
 
 /** Measures the age and the trend of one holder's WAL for {@link Retention}. Not thread-safe. */
 public final class RetentionTrack {
@@ -100,5 +102,36 @@ public final class RetentionTrack {
             reached = point.millis();
         }
         return (now - reached) / 1000.0;
+    }
+
+    /** Follows the position that a holder's client has confirmed. Not thread-safe. */
+    private static final class ProgressTrack {
+
+        private static final long WINDOW_MILLIS = 60_000;
+
+        private record Advance(long millis, long unconfirmedBytes) {}
+
+        /** The backlog is compared only right after advances, because it always grows between two confirmations. */
+        private final Deque<Advance> advances = new ArrayDeque<>();
+
+        private OptionalLong confirmed = OptionalLong.empty();
+
+        /** Adds a sample. Until an advance has been seen, the client counts as stalled for the age of its WAL. */
+        Retention.Progress after(long millis, long position, long unconfirmedBytes, double ageSeconds) {
+            if (confirmed.orElse(position) != position) {
+                advances.add(new Advance(millis, unconfirmedBytes));
+            }
+            confirmed = OptionalLong.of(position);
+            while (advances.size() > 2 && Math.abs(millis - advances.getFirst().millis) > WINDOW_MILLIS) {
+                advances.removeFirst();
+            }
+            if (advances.isEmpty()) {
+                return new Retention.Progress(ageSeconds, false);
+            }
+            Advance last = advances.getLast();
+            return new Retention.Progress(
+                    Math.min(ageSeconds, (millis - last.millis) / 1000.0),
+                    last.unconfirmedBytes > advances.getFirst().unconfirmedBytes);
+        }
     }
 }

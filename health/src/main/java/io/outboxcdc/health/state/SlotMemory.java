@@ -1,5 +1,6 @@
 package io.outboxcdc.health.state;
 
+import io.outboxcdc.health.state.SlotFacts.SlotIdentity;
 import io.outboxcdc.pipeline.connect.offset.Gap;
 import io.outboxcdc.pipeline.postgres.slot.ComparisonResult;
 import io.outboxcdc.pipeline.postgres.slot.SlotRegistration;

@@ -1,5 +1,6 @@
 package io.outboxcdc.health.state;
 
+import io.outboxcdc.health.state.ExcludedRows.ComparedRows;
 import io.outboxcdc.pipeline.postgres.slot.ComparisonMark.Marks;
 import io.outboxcdc.pipeline.postgres.slot.ComparisonResult;
 import io.outboxcdc.pipeline.postgres.slot.PublicationChange;

@@ -1,9 +1,12 @@
 package io.outboxcdc.health.state;
 
+import io.outboxcdc.health.state.ExcludedRows.ComparedRows;
+import io.outboxcdc.health.state.PublicationFacts.OutboxWrites;
 import io.outboxcdc.health.state.ServerFacts.Holder;
 import io.outboxcdc.health.state.ServerFacts.StandbySlot;
 import io.outboxcdc.health.state.ServerFacts.Wal;
 import io.outboxcdc.health.state.SlotFacts.Decoding;
+import io.outboxcdc.health.state.SlotFacts.SlotIdentity;
 import io.outboxcdc.health.state.SlotFacts.Walsender;
 import io.outboxcdc.health.state.SlotMemory.PublicationId;
 import io.outboxcdc.pipeline.Reading;

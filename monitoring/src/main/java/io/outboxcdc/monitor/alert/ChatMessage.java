@@ -2,6 +2,7 @@ package io.outboxcdc.monitor.alert;
 
 import java.util.ArrayList;
 import java.util.List;
+import java.util.regex.Pattern;
 
 /** Assembles a webhook's {@code text} within the length that every documented receiver takes. */
 final class ChatMessage {
@@ -48,5 +49,29 @@ final class ChatMessage {
         String start = text.substring(0, length - OMITTED.length());
         int end = Math.max(start.lastIndexOf('\n'), start.lastIndexOf(". ") + 1);
         return start.substring(0, end > 0 ? end : start.offsetByCodePoints(start.length(), -1)) + OMITTED;
+    }
+
+    /**
+     * Keeps chat services from reading mentions and links into a message, which quotes names and errors that others wrote. Only the
+     * characters that start such markup change, so commands stay as they are for any receiver.
+     */
+    private static final class ChatText {
+
+        private static final Pattern ENTITY_START = Pattern.compile("&(?=#?\\w+;)");
+
+        /** An {@code @} within a word is no mention, except for those of a whole channel. */
+        private static final Pattern MENTION_START = Pattern.compile("(?<![A-Za-z0-9])@(?=\\S)|@(?=everyone|here)");
+
+        private static final String ZERO_WIDTH_SPACE = Character.toString(0x200B);
+
+        private ChatText() {}
+
+        static String escape(String text) {
+            String escaped = ENTITY_START.matcher(text).replaceAll("&amp;").replace("<", "&lt;");
+            return MENTION_START
+                    .matcher(escaped)
+                    .replaceAll("@" + ZERO_WIDTH_SPACE)
+                    .replace("](", "]" + ZERO_WIDTH_SPACE + "(");
+        }
     }
 }

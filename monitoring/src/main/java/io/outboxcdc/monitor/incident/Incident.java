@@ -4,6 +4,8 @@ import io.outboxcdc.health.alert.AlertRule;
 import io.outboxcdc.health.alert.Diagnosis;
 import io.outboxcdc.health.alert.Severity;
 import io.outboxcdc.monitor.alert.Alert;
+import io.outboxcdc.monitor.incident.News.AnnouncedLimit;
+import io.outboxcdc.monitor.incident.News.PostponedAlerts;
 
 import java.time.Duration;
 import java.time.Instant;

@@ -2,9 +2,12 @@ package io.outboxcdc.monitor.serve;
 
 import io.outboxcdc.health.state.TimeSeries.Point;
 
+import java.time.Duration;
 import java.util.ArrayList;
+import java.util.Arrays;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 
 /** The time series of the charts, by {@code database/slot/name}. Prometheus has older data. */
 public record Histories(Map<String, List<Point>> series) {
@@ -38,5 +41,31 @@ public record Histories(Map<String, List<Point>> series) {
             }
         }
         return List.copyOf(thin);
+    }
+
+    /** How far back the page's charts go. */
+    public enum ChartRange {
+        HOUR("", Duration.ofHours(1)),
+        DAY("/24h", Duration.ofDays(1)),
+        WEEK("/7d", Duration.ofDays(7));
+
+        private final String suffix;
+        private final Duration length;
+
+        ChartRange(String suffix, Duration length) {
+            this.suffix = suffix;
+            this.length = length;
+        }
+
+        /** The range that a path names after the prefix {@code begin}; empty for any other path. */
+        static Optional<ChartRange> of(String path, String begin) {
+            return Arrays.stream(values())
+                    .filter(range -> path.equals(begin + range.suffix))
+                    .findFirst();
+        }
+
+        Duration length() {
+            return length;
+        }
     }
 }

@@ -25,6 +25,7 @@ import io.outboxcdc.monitor.incident.Incident;
 import io.outboxcdc.monitor.incident.IncidentText;
 import io.outboxcdc.monitor.incident.Scope;
 import io.outboxcdc.monitor.incident.SlotDependencies;
+import io.outboxcdc.monitor.serve.Histories.ChartRange;
 import io.outboxcdc.pipeline.Problem;
 import io.outboxcdc.pipeline.Words;
 import io.outboxcdc.pipeline.check.finding.CommandHints;

@@ -7,6 +7,7 @@ import io.outboxcdc.monitor.alert.Alert;
 import io.outboxcdc.monitor.incident.Incident;
 import io.outboxcdc.sql.TableName;
 
+import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.stream.Stream;
@@ -94,5 +95,36 @@ public record View(
                 incidents,
                 receiverFailures,
                 reasons);
+    }
+
+    /**
+     * Whether every configured database and Connect cluster answered in the last two samples.
+     *
+     * @param last what did not answer in the last sample
+     * @param before what did not answer in the one before
+     */
+    public record Readiness(List<String> last, List<String> before) {
+
+        private static final String NO_SAMPLE = "no sample was taken yet";
+
+        static final Readiness NONE = new Readiness(List.of(NO_SAMPLE), List.of(NO_SAMPLE));
+
+        Readiness next(HealthSample healthSample) {
+            List<String> silent = new ArrayList<>();
+            for (HealthSample.DatabaseStatus database : healthSample.databases()) {
+                database.reading().reason().ifPresent(why -> silent.add("database " + database.name() + ": " + why));
+            }
+            for (HealthSample.ClusterStatus cluster : healthSample.clusters()) {
+                cluster.reading()
+                        .reason()
+                        .ifPresent(why -> silent.add("Connect cluster " + cluster.name() + ": " + why));
+            }
+            return new Readiness(List.copyOf(silent), last);
+        }
+
+        /** Empty text if the monitor is ready. */
+        String problems() {
+            return String.join("\n", last.isEmpty() ? before : last);
+        }
     }
 }

@@ -2,6 +2,7 @@ package io.outboxcdc.monitor.serve;
 
 import io.outboxcdc.health.state.TimeSeries;
 import io.outboxcdc.health.state.TimeSeries.Point;
+import io.outboxcdc.monitor.serve.Histories.ChartRange;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.EnumSource;

@@ -1,6 +1,7 @@
 package io.outboxcdc.monitor.serve;
 
 import com.fasterxml.jackson.databind.JsonNode;
+import io.outboxcdc.monitor.serve.Histories.ChartRange;
 
 import java.time.Instant;
 import java.util.Optional;

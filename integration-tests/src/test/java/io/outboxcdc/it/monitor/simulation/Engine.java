@@ -13,8 +13,8 @@ import io.outboxcdc.health.sample.SlotStatus;
 import io.outboxcdc.health.state.ConnectorView;
 import io.outboxcdc.health.state.Forecast;
 import io.outboxcdc.health.state.OpenWriter;
-import io.outboxcdc.health.state.OutboxWrites;
 import io.outboxcdc.health.state.PublicationFacts;
+import io.outboxcdc.health.state.PublicationFacts.OutboxWrites;
 import io.outboxcdc.health.state.ServerFacts;
 import io.outboxcdc.health.state.SlotFacts;
 import io.outboxcdc.health.state.Thresholds;
@@ -89,8 +89,8 @@ final class Engine {
     Engine(Client client, OptionalLong limit) {
         this.client = client;
         this.limit = limit;
-        this.inputs = List.of(
-                new Evaluator.Input(client.expected(), new ConnectorView.NotWatched(), Optional.empty(), Optional.empty()));
+        this.inputs = List.of(new Evaluator.Input(
+                client.expected(), new ConnectorView.NotWatched(), Optional.empty(), Optional.empty()));
     }
 
     void setLimit(long bytes) {
