@@ -28,8 +28,9 @@ record ErrorReport(Interruption interruption) implements IExecutionExceptionHand
             command.getErr().println("outboxctl: interrupted.");
             return Interruption.EXIT_CODE;
         }
-        if (failure instanceof OperationException
-                || failure instanceof ConnectRestException
+        if (failure instanceof ConnectRestException refusal) {
+            command.getErr().println("outboxctl: " + refusal.problem().message());
+        } else if (failure instanceof OperationException
                 || CommandProvider.installed().anyMatch(provider -> provider.isExpected(failure))) {
             command.getErr().println("outboxctl: " + failure.getMessage());
         } else {

@@ -3,6 +3,7 @@ package io.outboxcdc.pipeline;
 import com.fasterxml.jackson.annotation.JsonValue;
 
 import java.util.List;
+import java.util.Optional;
 import java.util.stream.Collectors;
 
 /**
@@ -41,6 +42,16 @@ public record Problem(String code, Level level, String subject, String cause, Li
         return new Problem(code, Level.ERROR, subject, cause, advice);
     }
 
+    /** Without advice, as for a cause that is unknown, it has no steps. */
+    public static Problem error(String code, String subject, String cause, Optional<String> advice) {
+        return new Problem(
+                code,
+                Level.ERROR,
+                subject,
+                cause,
+                advice.<Step>map(Step.Advice::new).stream().toList());
+    }
+
     public static Problem warning(String code, String subject, String cause, String advice) {
         return new Problem(code, Level.WARNING, subject, cause, advice);
     }
@@ -56,6 +67,15 @@ public record Problem(String code, Level level, String subject, String cause, Li
     /** All steps as one text. */
     public String fix() {
         return steps.stream().map(Step::text).collect(Collectors.joining(" "));
+    }
+
+    /** The cause and the steps, without a final period, for an error message that has no code. */
+    public String message() {
+        return (steps.isEmpty() ? cause : Words.sentence(cause) + " " + fix()).replaceFirst("\\.$", "");
+    }
+
+    public Problem withCause(String other) {
+        return new Problem(code, level, subject, other, steps);
     }
 
     public Problem withSteps(List<Step> others) {

@@ -18,7 +18,6 @@ import java.util.HashMap;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
-import java.util.Optional;
 
 /**
  * Extends Debezium's PostgreSQL connector to resume exactly after its stored offset. Debezium searches the stream for
@@ -87,7 +86,7 @@ public final class OutboxConnector extends PostgresConnector {
     @Override
     protected void validateConnection(Map<String, ConfigValue> values, Configuration config) {
         super.validateConnection(values, config);
-        Optional.ofNullable(values.get("database.hostname")).ifPresent(LoginErrors::explain);
+        LoginErrors.explain(values, config.asMap());
     }
 
     @Override

@@ -89,7 +89,8 @@ public final class OutboxConnectorTask extends PostgresConnectorTask {
             // This calls validateSchemaHistory, then createReplicationConnection. Both use the stream set above.
             started = super.start(config);
         } catch (RuntimeException e) {
-            throw errors.classify(StreamErrors.retriableIfDisconnected(e, hasConnected));
+            throw errors.classify(
+                    StreamErrors.retriableIfDisconnected(LoginErrors.explain(e, config.asMap()), hasConnected));
         } catch (ServiceConfigurationError e) {
             throw ChangedPlugin.failure(e).orElseThrow(() -> e);
         }

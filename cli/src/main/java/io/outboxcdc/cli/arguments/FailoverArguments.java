@@ -1,7 +1,7 @@
 package io.outboxcdc.cli.arguments;
 
 import io.outboxcdc.cli.console.UsageError;
-import io.outboxcdc.operations.deploy.FailoverReview;
+import io.outboxcdc.operations.deploy.FailoverServers;
 import io.outboxcdc.pipeline.Problem;
 import io.outboxcdc.pipeline.model.Pipeline;
 import io.outboxcdc.pipeline.postgres.DatabaseAddress;
@@ -42,7 +42,7 @@ public final class FailoverArguments {
 
     public List<Problem> findings(Optional<DatabaseAddress> database, Pipeline pipeline, List<Problem> known) {
         return database.map(primary ->
-                        new FailoverReview(primary, addresses(primary), patroniUrl()).findings(pipeline, known))
+                        new FailoverServers(primary, addresses(primary), patroniUrl()).findings(pipeline, known))
                 .orElse(List.of());
     }
 

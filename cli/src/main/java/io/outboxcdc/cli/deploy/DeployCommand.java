@@ -5,9 +5,9 @@ import io.outboxcdc.cli.arguments.FailoverArguments;
 import io.outboxcdc.cli.arguments.PipelineCommand;
 import io.outboxcdc.cli.console.CommandFailure;
 import io.outboxcdc.cli.console.UsageError;
-import io.outboxcdc.operations.deploy.AddressReview;
 import io.outboxcdc.operations.deploy.Deployment;
 import io.outboxcdc.operations.deploy.DeploymentRequest;
+import io.outboxcdc.operations.deploy.EnvironmentChecks;
 import io.outboxcdc.operations.deploy.Rollout;
 import io.outboxcdc.pipeline.Poll;
 import io.outboxcdc.pipeline.Problem;
@@ -131,7 +131,7 @@ public final class DeployCommand extends PipelineCommand {
 
     private List<Problem> furtherFindings(DeploymentRequest request, List<Problem> known) {
         return Stream.concat(
-                        new AddressReview(connect.target(Set.of(), Map.of())).findings(request, known).stream(),
+                        EnvironmentChecks.ofDeployment(connect.target(Set.of(), Map.of()), request, known).stream(),
                         failover.findings(request.database(), Pipeline.of(request.settings()), known).stream())
                 .toList();
     }

@@ -1,11 +1,11 @@
 package io.outboxcdc.health.read;
 
 import io.outboxcdc.health.state.KafkaFacts;
+import io.outboxcdc.pipeline.Problem;
 import io.outboxcdc.pipeline.Reading;
-import io.outboxcdc.pipeline.Words;
 import io.outboxcdc.pipeline.connect.reader.ConnectorFacts;
-import io.outboxcdc.pipeline.kafka.KafkaAcls;
 import io.outboxcdc.pipeline.kafka.KafkaClients;
+import io.outboxcdc.pipeline.kafka.KafkaFailure;
 import io.outboxcdc.pipeline.model.Destination;
 import io.outboxcdc.pipeline.model.Shard;
 import io.outboxcdc.sql.internal.task.LetterOrigin;
@@ -17,7 +17,6 @@ import org.apache.kafka.clients.consumer.OffsetAndTimestamp;
 import org.apache.kafka.common.KafkaException;
 import org.apache.kafka.common.PartitionInfo;
 import org.apache.kafka.common.TopicPartition;
-import org.apache.kafka.common.errors.RetriableException;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -82,15 +81,9 @@ public final class KafkaReader implements AutoCloseable {
             assign(consumer, connectors);
             poll(consumer, origins);
         } catch (KafkaException e) {
-            String failure = (e instanceof RetriableException
-                            ? "Kafka does not answer within " + Words.duration(timeout) + ": "
-                            : "Kafka cannot be read: ")
-                    + e.getMessage()
-                    // A failure to create the client has its reason in the cause.
-                    + (e.getCause() instanceof KafkaException cause ? ": " + cause.getMessage() : "")
-                    + KafkaAcls.missing(settings, e).map(" "::concat).orElse("");
-            warnOnce(failure);
-            return Reading.unknown(failure);
+            Problem failure = KafkaFailure.problem(settings, e);
+            warnOnce(failure.message());
+            return Reading.failed(failure);
         }
         failures = 0;
         lastWarning = "";
@@ -132,6 +125,9 @@ public final class KafkaReader implements AutoCloseable {
         Map<TopicPartition, List<String>> wanted = new HashMap<>();
         Set<TopicPartition> ofHeartbeats = new HashSet<>();
         Map<String, List<PartitionInfo>> topics = open.listTopics(timeout);
+        if (first || failures > 0) {
+            KafkaFailure.requireReachableLeaders(settings, topics);
+        }
         for (ConnectorFacts connector : connectors) {
             String heartbeat = connector.pipeline().heartbeatTopic().orElse("");
             boolean counted =

@@ -1,9 +1,10 @@
 package io.outboxcdc.health.read;
 
+import io.outboxcdc.pipeline.Problem;
 import io.outboxcdc.pipeline.Reading;
+import io.outboxcdc.pipeline.postgres.LoginFailure;
 import io.outboxcdc.pipeline.postgres.Sql;
 import io.outboxcdc.pipeline.postgres.SqlErrors;
-import io.outboxcdc.service.ConnectionFailure;
 import io.outboxcdc.sql.TableName;
 import io.outboxcdc.sql.internal.Backoff;
 import org.jspecify.annotations.Nullable;
@@ -13,14 +14,12 @@ import org.slf4j.LoggerFactory;
 import java.sql.Connection;
 import java.sql.SQLException;
 import java.time.Duration;
+import java.util.Optional;
 
 /** A connection that is opened on demand, and reopened with backoff after a failure. Not thread-safe. */
 final class ReconnectingSession implements AutoCloseable {
 
     private static final String UNDEFINED_OBJECT = "42704";
-    /** A SQLSTATE class. */
-    private static final String LOGIN_REFUSED = "28";
-
     private static final Backoff BACKOFF = new Backoff(Duration.ofSeconds(1), Duration.ofSeconds(30));
     private static final Logger LOG = LoggerFactory.getLogger(ReconnectingSession.class);
 
@@ -29,7 +28,7 @@ final class ReconnectingSession implements AutoCloseable {
     private int failures;
     private long retryAtNanos = System.nanoTime();
     private @Nullable MonitorSession session;
-    private String lastFailure = "not connected yet";
+    private Problem lastFailure = unknownCause("not connected yet");
 
     /** Uses the login of {@code target}. */
     ReconnectingSession(String jdbcUrl, DatabaseTarget target) {
@@ -45,32 +44,31 @@ final class ReconnectingSession implements AutoCloseable {
     /** Returns the last failure while backing off. */
     <T> Reading<T> attempt(Query<T> query) {
         if (session == null && System.nanoTime() - retryAtNanos < 0) {
-            return Reading.unknown(lastFailure);
+            return Reading.failed(lastFailure);
         }
         try {
             T result = execute(query);
             failures = 0;
             return Reading.known(result);
         } catch (SQLException e) {
-            lastFailure =
-                    ConnectionFailure.why(e) + (e.getSQLState() == null ? "" : " (SQLSTATE " + e.getSQLState() + ")");
-            lastFailure = lastFailure.lines().findFirst().orElse(lastFailure);
-            if (SqlErrors.lacksPrivilege(e)) {
-                lastFailure += "; " + missingPrivilege();
-            }
-            if (e.getSQLState() != null && e.getSQLState().startsWith(LOGIN_REFUSED)) {
-                lastFailure += "; check the monitor's user and password, and pg_hba.conf";
-            }
+            Problem failure = LoginFailure.problem(e);
+            String state = e.getSQLState() == null ? "" : " (SQLSTATE " + e.getSQLState() + ")";
+            lastFailure = (SqlErrors.lacksPrivilege(e) ? failure.withFix(missingPrivilege()) : failure)
+                    .withCause(failure.cause() + state);
             return failed();
         } catch (RuntimeException e) {
             // One database must not fail the sample of the others.
-            String failure = "unexpected error while reading it: " + e;
+            Problem failure = unknownCause("unexpected error while reading it: " + e);
             if (!failure.equals(lastFailure)) {
                 LOG.warn("Failed to read {}.", target, e);
             }
             lastFailure = failure;
             return failed();
         }
+    }
+
+    private static Problem unknownCause(String cause) {
+        return Problem.error("DATABASE", "server", cause, Optional.empty());
     }
 
     /** Retries once, because the slot views fail if a slot is dropped during the query. */
@@ -88,24 +86,24 @@ final class ReconnectingSession implements AutoCloseable {
     private String missingPrivilege() {
         String user = TableName.quote(target.user());
         if (session == null) {
-            return "ask an administrator to grant " + user + " CONNECT on the database";
+            return "Ask an administrator to grant " + user + " CONNECT on the database.";
         }
         try {
             if (session.read(open -> Sql.isTrue(open, "pg_has_role('pg_monitor', 'USAGE')"))) {
-                return "to read an outbox, " + user
+                return "To read an outbox, " + user
                         + " needs the privileges that sql/50_grants.sql grants to outbox_monitor."
-                        + " Ask an administrator to run outboxctl schema apply, or to grant that role";
+                        + " Ask an administrator to run outboxctl schema apply, or to grant that role.";
             }
         } catch (SQLException e) {
             LOG.debug("Failed to read the roles of {}.", target, e);
         }
-        return "ask an administrator to run: GRANT pg_monitor TO " + user + ";";
+        return "Ask an administrator to run: GRANT pg_monitor TO " + user + ";";
     }
 
     private <T> Reading<T> failed() {
         retryAtNanos = System.nanoTime() + BACKOFF.delay(++failures).toNanos();
         close();
-        return Reading.unknown(lastFailure);
+        return Reading.failed(lastFailure);
     }
 
     @Override

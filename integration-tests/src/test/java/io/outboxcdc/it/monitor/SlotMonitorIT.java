@@ -264,13 +264,13 @@ class SlotMonitorIT {
     @Test
     void aFrozenBrokerStallsThePipeline() throws SQLException {
         StackProcess broker = watched.pipeline().stack().kafkaProcess();
-        withoutBroker(broker::freeze, broker::thaw);
+        withoutBroker(broker::freeze, broker::thaw, "Kafka does not answer");
     }
 
     @Test
     void anUnavailableBrokerStallsThePipeline() throws SQLException {
         StackProcess broker = watched.pipeline().stack().kafkaProcess();
-        withoutBroker(broker::kill, broker::start);
+        withoutBroker(broker::kill, broker::start, "Kafka refuses connections");
     }
 
     /** Kafka Connect takes its tasks down then, and still says that they run. */
@@ -296,7 +296,7 @@ class SlotMonitorIT {
         watched.connect().restart(OutboxPipeline.CONNECTOR, false);
     }
 
-    private static void withoutBroker(Runnable end, Runnable begin) throws SQLException {
+    private static void withoutBroker(Runnable end, Runnable begin, String cause) throws SQLException {
         watched.outbox().insert(OutboxRow.of("invoice"));
         watched.commitFirst("billing", "outbox.event.invoice");
         await().atMost(SOON)
@@ -304,7 +304,7 @@ class SlotMonitorIT {
         end.run();
         try {
             watched.outbox().insert(OutboxRow.of("stalled"));
-            isSeenAtOnce(standstill(), "STALLED_DOWNSTREAM", "Kafka does not answer");
+            isSeenAtOnce(standstill(), "STALLED_DOWNSTREAM", cause);
             awaitTold("firing OutboxStalledDownstream");
             await().atMost(SOON).until(() -> metric(watched.monitor(), "heartbeat_age_seconds.*") > 5);
             // An old lag would look like one of now.

@@ -260,7 +260,7 @@ class VerifyIT extends VerifiedPipeline {
                 "--jdbc-url",
                 url(MONITOR) + "&sslpassword=of-a-key");
         assertThat(noKafka.awaitExit(RUN)).isEqualTo(NOT_CHECKED);
-        assertThat(noKafka.errorLines()).singleElement().asString().contains("Kafka cannot be read");
+        assertThat(noKafka.errorLines()).singleElement().asString().contains("Kafka refuses connections");
         assertThat(noKafka.everything()).doesNotContain(PASSWORD);
     }
 

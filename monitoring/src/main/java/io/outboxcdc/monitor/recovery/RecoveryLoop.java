@@ -52,9 +52,6 @@ final class RecoveryLoop {
 
     private static final Duration MAX_WRITE_PAUSE = Duration.ofSeconds(10);
 
-    /** Begins what an intact slot's report says about the recoveries that could not be unattended. */
-    private static final String NEEDS_OPERATOR = "[RECOVERY_NEEDS_OPERATOR]";
-
     private final DatabaseAddress address;
     private final ConnectTarget cluster;
     private final List<ExpectedSlot> shards;
@@ -187,10 +184,7 @@ final class RecoveryLoop {
         if (stopped) {
             return;
         }
-        String message = update.message().replaceAll("\\s*\\n\\s*", " ");
-        for (String secret : secrets) {
-            message = message.replace(secret, "***");
-        }
+        String message = shown(update.message());
         if (update.state() == State.STREAMING) {
             LOG.info("Connector {}: {} {}", connector, update.state(), message);
         } else {
@@ -201,10 +195,16 @@ final class RecoveryLoop {
         obstacles.remove(connector);
         if (update.state() == State.WAITING || update.state() == State.RETRYING) {
             obstacles.put(connector, "The recovery of connector " + connector + " is waiting. " + withoutIds(message));
-        } else if (update.state() == State.STREAMING && message.contains(NEEDS_OPERATOR)) {
-            obstacles.put(
-                    connector, "Connector " + connector + ": " + message.substring(message.indexOf(NEEDS_OPERATOR)));
         }
+        update.needsOperator().ifPresent(why -> obstacles.put(connector, "Connector " + connector + ": " + shown(why)));
+    }
+
+    private String shown(String text) {
+        String line = text.replaceAll("\\s*\\n\\s*", " ");
+        for (String secret : secrets) {
+            line = line.replace(secret, "***");
+        }
+        return line;
     }
 
     /** The page needs no token. A report can quote a task's failure. */

@@ -106,11 +106,11 @@ public record ConnectorControl(
                             + ". Find out why, then run outboxctl resume."));
         }
         Pipeline running = Pipeline.of(connect.config(name).orElse(Map.of()));
-        new StopReview(name, running, state.taskRuns() || !state.hasFailed())
-                .droppedSlot()
-                .ifPresent(finding -> {
-                    throw new OperationException("Connector " + name + " is unchanged: " + finding);
-                });
+        if (state.taskRuns() || !state.hasFailed()) {
+            UpdateChecks.droppedSlot("connector " + name, running).ifPresent(finding -> {
+                throw new OperationException("Connector " + name + " is unchanged: " + finding);
+            });
+        }
         refuseIfSkipping(name);
         try (ResumeGuard guard = new ResumeGuard(connect, name, false)) {
             guard.stop();

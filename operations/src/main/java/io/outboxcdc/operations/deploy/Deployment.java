@@ -2,12 +2,15 @@ package io.outboxcdc.operations.deploy;
 
 import com.fasterxml.jackson.databind.JsonNode;
 import io.outboxcdc.delivery.audit.RoutingChange;
+import io.outboxcdc.delivery.table.OutboxTables;
+import io.outboxcdc.operations.recovery.ReplayOrder;
 import io.outboxcdc.operations.recovery.SlotConnector;
 import io.outboxcdc.operations.schema.SchemaCheck;
 import io.outboxcdc.pipeline.Problem;
 import io.outboxcdc.pipeline.Reading;
 import io.outboxcdc.pipeline.check.Checks;
 import io.outboxcdc.pipeline.check.Facts;
+import io.outboxcdc.pipeline.check.Findings;
 import io.outboxcdc.pipeline.connect.ConfigCheck;
 import io.outboxcdc.pipeline.connect.ConnectClient;
 import io.outboxcdc.pipeline.connect.ConnectRestException;
@@ -17,9 +20,9 @@ import io.outboxcdc.pipeline.connect.TaskFailure;
 import io.outboxcdc.pipeline.connect.TaskWait;
 import io.outboxcdc.pipeline.connect.reader.ConnectReader;
 import io.outboxcdc.pipeline.connect.reader.ConnectorFacts;
+import io.outboxcdc.pipeline.kafka.KafkaCluster;
 import io.outboxcdc.pipeline.model.Pipeline;
 import io.outboxcdc.pipeline.operation.OperationException;
-import io.outboxcdc.pipeline.postgres.catalog.Catalog;
 import io.outboxcdc.pipeline.postgres.catalog.ReplicationSlot;
 import io.outboxcdc.sql.internal.task.UnsafeSetting;
 
@@ -47,32 +50,42 @@ public record Deployment(ConnectClient connect, ConnectReader connectReader, Dep
     /**
      * The findings and changes of a deployment.
      *
-     * @param complete whether Kafka Connect answered; if not, {@code existing} is unknown
+     * @param snapshot empty if the checks ended early, as when Kafka Connect did not answer
      * @param changes one line per changed setting, with secrets masked
      */
-    public record Plan(
-            boolean complete, Optional<ConnectorFacts> existing, List<Problem> problems, List<String> changes) {
+    public record Plan(Optional<Snapshot> snapshot, List<Problem> problems, List<String> changes) {
+
+        /** If not, {@link #existing} is unknown. */
+        public boolean complete() {
+            return snapshot.isPresent();
+        }
+
+        public Optional<ConnectorFacts> existing() {
+            return snapshot.flatMap(Snapshot::deployed);
+        }
 
         /** Whether an earlier deployment may have died after creating the connector in the stopped state. */
         public boolean mayBeHalfDeployed() {
             return changes.isEmpty()
-                    && existing.filter(found -> found.reported().connector() == RunState.STOPPED)
+                    && existing()
+                            .filter(found -> found.reported().connector() == RunState.STOPPED)
                             .isPresent();
         }
     }
 
     /** Checks the configuration without a worker. */
     public static List<Problem> checkOffline(DeploymentRequest request) {
-        Optional<Problem> unnamed = NameReview.finding(request.settings(), Optional.empty());
+        CheckSession none = new CheckSession(Optional.empty());
+        Optional<Problem> unnamed = DatabaseChecks.outboxName(request.settings(), none);
         if (unnamed.isPresent()) {
             return List.of(unnamed.get());
         }
-        List<Problem> problems = new ArrayList<>(ofSettings(request));
-        problems.addAll(WorkerReview.problems(
-                request.settings(), new ConfigCheck(KnownSettings.of(request.settings()), Map.of())));
-        problems.addAll(RouterReview.problems(request.settings()));
-        TlsReview.finding(Pipeline.of(request.settings()), Optional.empty()).ifPresent(problems::add);
-        return request.applyAccepted(problems);
+        Findings out = new Findings(new ArrayList<>(ofSettings(request)), "worker");
+        WorkerChecks checks = new WorkerChecks(request.settings(), out);
+        checks.validation(new ConfigCheck(KnownSettings.of(request.settings()), Map.of()), Set.of(), none);
+        checks.routerOptions();
+        checks.tls(Optional.empty());
+        return request.applyAccepted(out.all());
     }
 
     private static List<Problem> ofSettings(DeploymentRequest request) {
@@ -81,84 +94,106 @@ public record Deployment(ConnectClient connect, ConnectReader connectReader, Dep
 
     /** Runs all checks and changes nothing. */
     public Plan plan() throws InterruptedException {
-        Optional<Problem> misnamed = NameReview.finding(request.settings(), request.database())
-                .filter(found -> !request.accepted().contains(found.code()));
-        if (misnamed.isPresent()) {
-            return new Plan(false, Optional.empty(), List.of(misnamed.get()), List.of());
+        try (CheckSession session = new CheckSession(request.database())) {
+            return plan(session);
         }
-        List<Problem> problems = new ArrayList<>();
+    }
+
+    /** For a caller with further checks of the database. */
+    public Plan plan(CheckSession session) throws InterruptedException {
+        Map<String, String> settings = request.settings();
+        Optional<Problem> misnamed =
+                DatabaseChecks.outboxName(settings, session).filter(this::isNotAccepted);
+        if (misnamed.isPresent()) {
+            return new Plan(Optional.empty(), List.of(misnamed.get()), List.of());
+        }
+        Findings out = new Findings(new ArrayList<>(), "worker");
         ConfigCheck check;
         try {
             // The checks below report the unsafe settings, for any connector class.
-            Map<String, String> settings = UnsafeSetting.accepting(
-                    request.settings(), request.settings().keySet());
-            check = ConfigCheck.of(connect.validate(name(), settings));
+            check = ConfigCheck.of(connect.validate(name(), UnsafeSetting.accepting(settings, settings.keySet())));
         } catch (ConnectRestException e) {
-            problems.add(Problem.error(
-                    "KAFKA_CONNECT",
-                    "worker",
-                    "the worker cannot check the settings: " + e.getMessage(),
-                    "Check the worker and --connect-url; --wait DURATION waits for a worker that is starting."
-                            + " If it names a setting, correct that."));
-            problems.addAll(ofSettings(request));
-            return new Plan(false, Optional.empty(), request.applyAccepted(problems), List.of());
+            out.all().add(e.problem().withCause("the worker cannot check the settings: " + e.getMessage()));
+            out.all().addAll(ofSettings(request));
+            return new Plan(Optional.empty(), request.applyAccepted(out.all()), List.of());
         }
         Map<String, ConnectorFacts> all =
                 ReportedState.readSettled(() -> SlotConnector.all(connectReader), this::ownState);
         Optional<ConnectorFacts> existing = Optional.ofNullable(all.get(name()));
-        Set<String> deployed = existing.map(found -> found.config().keySet()).orElse(Set.of());
-        problems.addAll(WorkerReview.problems(request.settings(), check, deployed, request.database()));
+        Map<String, String> deployed = existing.map(ConnectorFacts::config).orElse(Map.of());
+        new WorkerChecks(settings, out).validation(check, deployed.keySet(), session);
+
         // A misspelt setting that does not block the deployment stays without effect.
         Set<String> ignored = new HashSet<>(request.accepted());
-        ignored.addAll(deployed);
-        Map<String, String> meant = WorkerReview.withCorrectedNames(request.settings(), check, ignored);
-        Facts facts = request.facts(
-                meant, List.copyOf(all.values()), () -> connectReader.usesExactlyOnce(Pipeline.of(meant)), problems);
+        ignored.addAll(deployed.keySet());
+        Map<String, String> meant = new UndeclaredSettings(settings, check).withCorrectedNames(ignored);
         Pipeline pipeline = Pipeline.of(meant);
-        TlsReview.finding(pipeline, existing.map(ConnectorFacts::pipeline)).ifPresent(problems::add);
-        List<Problem> checked = Checks.run(pipeline, facts);
+        Snapshot snapshot = Snapshot.take(
+                request, pipeline, List.copyOf(all.values()), () -> connectReader.usesExactlyOnce(pipeline), session);
+        out.all().addAll(snapshot.problems());
         JsonNode plugins = connect.get("/connector-plugins?connectorsOnly=false");
-        WorkerVersionReview.finding(pipeline.settings(), plugins).ifPresent(problems::add);
-        problems.addAll(
-                pipeline.readsBinlog() ? BinlogGuardReview.adapt(checked, pipeline.settings(), plugins) : checked);
-        if (request.kafka().isPresent() && facts.kafka().isPresent()) {
-            new LoginReview(request.kafka().get(), pipeline, existing.map(ConnectorFacts::pipeline))
-                    .finding(facts.kafka().get())
-                    .ifPresent(problems::add);
+        WorkerChecks worker = new WorkerChecks(meant, out);
+        worker.tls(existing.map(ConnectorFacts::pipeline));
+        worker.versions(plugins);
+        if (snapshot.kafka() instanceof Reading.Known<KafkaCluster>(KafkaCluster kafka)) {
+            new HeartbeatAclCheck(request.kafka().orElseThrow(), pipeline, existing.map(ConnectorFacts::pipeline))
+                    .finding(kafka)
+                    .ifPresent(out.all()::add);
         }
-        if (facts.database().isPresent()) {
-            request.database().ifPresent(address -> problems.addAll(SchemaCheck.run(connect, address, meant)));
-            request.database()
-                    .filter(address -> pipeline.slot().isPresent())
-                    .ifPresent(address ->
-                            problems.addAll(new DatabaseReview(address, meant).replayOrder(existing.isEmpty())));
-            // The offset may be another pipeline's, and then advice to delete it would do harm.
-            Optional<Problem> doubt = problems.stream()
-                    .filter(found -> OTHER_PIPELINE.contains(found.code())
-                            && !request.accepted().contains(found.code()))
-                    .findFirst();
-            for (Problem found : ofOffset(meant, () -> existing().map(this::reader))) {
-                problems.add(found.withFix(doubt.map(cause -> "Resolve [" + cause.code() + "] first.")
-                        .orElse(found.fix())));
-            }
+        if (snapshot.database().value().isPresent()) {
+            SchemaCheck.pluginVersion(plugins, meant)
+                    .ifPresent(plugin -> out.all()
+                            .addAll(session.check(
+                                    connection -> SchemaCheck.run(connection, pipeline, plugin),
+                                    SchemaCheck::notChecked)));
+            checkSlot(snapshot, out.all());
         }
+        existing.flatMap(ConnectorFacts::divergence)
+                .ifPresent(found -> out.all().add(found.finding(name())));
+        List<String> changes = SettingsDiff.lines(deployed, settings);
+        if (existing.isPresent() && !changes.isEmpty()) {
+            checkUpdate(snapshot, existing.get(), plugins, out.on("connector " + name()));
+        }
+        return new Plan(
+                Optional.of(snapshot),
+                request.applyAccepted(out.all().stream().distinct().toList()),
+                changes);
+    }
 
-        existing.flatMap(ConnectorFacts::divergence).ifPresent(found -> problems.add(found.finding(name())));
-        List<String> changes =
-                SettingsDiff.lines(existing.map(ConnectorFacts::config).orElse(Map.of()), request.settings());
-        if (!changes.isEmpty()) {
-            existing.ifPresent(found -> problems.addAll(KeyReview.findings(
-                    found.pipeline(),
-                    pipeline,
-                    facts.database().map(Catalog::tables).orElse(List.of()))));
-            existing.ifPresent(found -> problems.addAll(ofStop(found, pipeline)));
-            existing.map(found -> new ClassSwitchReview(found.pipeline(), pipeline))
-                    .ifPresent(review -> problems.addAll(review.findings(plugins, () -> connect.offsets(name()))));
-            existing.map(found -> new SwitchReview(found.pipeline(), pipeline, request.database()))
-                    .ifPresent(review -> problems.addAll(review.findings(
-                            facts.database().map(Catalog::tables).orElse(List.of()))));
+    private void checkSlot(Snapshot snapshot, List<Problem> problems) {
+        Pipeline pipeline = snapshot.pipeline();
+        try {
+            if (pipeline.slot().isPresent()) {
+                problems.addAll(snapshot.inDatabase(
+                        connection -> new ReplayOrder(connection, OutboxTables.of(Optional.of(pipeline)))
+                                .findings(snapshot.deployed().isEmpty())));
+            }
+        } catch (OperationException _) {
+            // Other checks report a table that the settings do not fit.
         }
-        return new Plan(true, existing, request.applyAccepted(problems), changes);
+        // The offset may be another pipeline's, and then advice to delete it would do harm.
+        Optional<String> doubt = problems.stream()
+                .filter(found -> OTHER_PIPELINE.contains(found.code()) && isNotAccepted(found))
+                .map(cause -> "Resolve [" + cause.code() + "] first.")
+                .findFirst();
+        for (Problem found :
+                ofOffset(snapshot.session(), pipeline, () -> existing().map(this::reader))) {
+            problems.add(doubt.map(found::withFix).orElse(found));
+        }
+    }
+
+    private void checkUpdate(Snapshot snapshot, ConnectorFacts deployed, JsonNode plugins, Findings out) {
+        ReportedState state = deployed.reported();
+        UpdateChecks checks = new UpdateChecks(deployed.pipeline(), snapshot.pipeline(), out);
+        checks.keys(snapshot.tables());
+        checks.stop(
+                state.connector() != RunState.STOPPED && state.failedTasks().isEmpty(), () -> connect.offsets(name()));
+        checks.connectorClass(plugins, () -> connect.offsets(name()));
+        SwitchChecks.run(deployed.pipeline(), snapshot.pipeline(), snapshot.tables(), snapshot.session(), out);
+    }
+
+    private boolean isNotAccepted(Problem problem) {
+        return !request.accepted().contains(problem.code());
     }
 
     /**
@@ -171,7 +206,7 @@ public record Deployment(ConnectClient connect, ConnectReader connectReader, Dep
         if (plan.existing().isEmpty()) {
             connect.createStopped(name(), request.settings());
             // Offsets outlive their connector, but are visible only while one of that name exists.
-            List<Problem> problems = request.applyAccepted(ofOffset(request.settings(), this::created)).stream()
+            List<Problem> problems = request.applyAccepted(ofOffset(this::created)).stream()
                     .filter(Problem::blocksDeployment)
                     .toList();
             if (!problems.isEmpty()) {
@@ -197,16 +232,9 @@ public record Deployment(ConnectClient connect, ConnectReader connectReader, Dep
         }
     }
 
-    private List<Problem> ofStop(ConnectorFacts deployed, Pipeline next) {
-        boolean hasTask = deployed.reported().connector() != RunState.STOPPED
-                && deployed.reported().failedTasks().isEmpty();
-        return new StopReview(name(), Pipeline.of(deployed.config()), hasTask)
-                .ofUpdate(next, () -> connect.offsets(name()));
-    }
-
     /** Compares the stored offset of the deployed connector with its slot. */
     List<Problem> checkOffset() {
-        return ofOffset(request.settings(), () -> existing().map(this::reader));
+        return ofOffset(() -> existing().map(this::reader));
     }
 
     /** Waits for progress; returns no finding if it was observed. */
@@ -275,11 +303,16 @@ public record Deployment(ConnectClient connect, ConnectReader connectReader, Dep
                 : failure.fix(name(), Pipeline.of(request.settings()));
     }
 
-    private List<Problem> ofOffset(Map<String, String> settings, Supplier<Optional<ConnectorFacts>> connector) {
-        return request.database()
-                .filter(address -> Pipeline.of(settings).slot().isPresent())
-                .map(address -> new DatabaseReview(address, settings).offset(connector))
-                .orElse(List.of());
+    private List<Problem> ofOffset(Supplier<Optional<ConnectorFacts>> connector) {
+        try (CheckSession session = new CheckSession(request.database())) {
+            return ofOffset(session, Pipeline.of(request.settings()), connector);
+        }
+    }
+
+    private List<Problem> ofOffset(
+            CheckSession session, Pipeline pipeline, Supplier<Optional<ConnectorFacts>> connector) {
+        return session.check(
+                connection -> OffsetChecks.run(connection, request.database().orElseThrow(), pipeline, connector));
     }
 
     /**

@@ -1,8 +1,6 @@
 package io.outboxcdc.operations.deploy;
 
 import io.outboxcdc.pipeline.Problem;
-import io.outboxcdc.pipeline.check.Facts;
-import io.outboxcdc.pipeline.connect.reader.ConnectorFacts;
 import io.outboxcdc.pipeline.model.Pipeline;
 import io.outboxcdc.pipeline.postgres.DatabaseAddress;
 import io.outboxcdc.sql.internal.task.UnsafeSetting;
@@ -13,7 +11,6 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.Properties;
 import java.util.Set;
-import java.util.function.Supplier;
 
 /**
  * A connector to deploy.
@@ -38,22 +35,8 @@ public record DeploymentRequest(
         accepted.addAll(UnsafeSetting.acceptedIn(settings));
     }
 
-    /** Reads the database and Kafka for a configuration. A source that cannot be read adds a finding. */
-    public Facts facts(
-            Map<String, String> config,
-            List<ConnectorFacts> connectors,
-            Supplier<Optional<Boolean>> exactlyOnceWorkers,
-            List<Problem> findings)
-            throws InterruptedException {
-        new HoldReview(Pipeline.of(config)).ofSettings().ifPresent(findings::add);
-        return new Facts(
-                name,
-                connectors,
-                database.flatMap(address -> new DatabaseReview(address, config).catalog(connectors, findings)),
-                kafka.isPresent()
-                        ? KafkaReview.read(kafka.get(), Pipeline.of(config), findings)
-                                .map(cluster -> cluster.withWorkers(exactlyOnceWorkers))
-                        : Optional.empty());
+    public DeploymentRequest withoutKafka() {
+        return new DeploymentRequest(name, settings, database, Optional.empty(), accepted);
     }
 
     /** Downgrades the accepted findings. */

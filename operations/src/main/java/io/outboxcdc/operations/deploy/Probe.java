@@ -1,7 +1,7 @@
 package io.outboxcdc.operations.deploy;
 
 import io.outboxcdc.pipeline.Problem;
-import io.outboxcdc.pipeline.kafka.KafkaClients;
+import io.outboxcdc.pipeline.kafka.KafkaFailure;
 import io.outboxcdc.pipeline.kafka.RecordText;
 import io.outboxcdc.pipeline.kafka.TopicFollower;
 import io.outboxcdc.pipeline.model.ColumnRole;
@@ -76,11 +76,7 @@ public record Probe(
             Thread.interrupted();
             throw new InterruptedException();
         } catch (KafkaException e) {
-            return Optional.of(Problem.error(
-                    "KAFKA",
-                    "brokers",
-                    KafkaClients.failure(kafka, e),
-                    "Check the brokers and the Read ACL of the topic."));
+            return Optional.of(KafkaFailure.problem(kafka, e));
         }
     }
 

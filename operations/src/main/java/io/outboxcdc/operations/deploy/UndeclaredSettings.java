@@ -87,6 +87,13 @@ record UndeclaredSettings(Map<String, String> settings, ConfigCheck check) {
         return corrections;
     }
 
+    /** Corrects misspelt names, except the accepted ones, so that further checks see the intended value instead of the default. */
+    Map<String, String> withCorrectedNames(Set<String> accepted) {
+        Map<String, String> meant = new TreeMap<>(settings);
+        corrections(accepted).forEach((misspelt, name) -> meant.putIfAbsent(name, settings.get(misspelt)));
+        return meant;
+    }
+
     private Problem finding(Suspect suspect, boolean deployed) {
         String shown = Excerpt.of(suspect.name());
         String object = "setting " + shown;

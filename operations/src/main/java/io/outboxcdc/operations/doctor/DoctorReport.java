@@ -1,25 +1,19 @@
 package io.outboxcdc.operations.doctor;
 
-import io.outboxcdc.operations.deploy.Deployment;
+import io.outboxcdc.operations.deploy.CheckSession;
 import io.outboxcdc.operations.deploy.DeploymentRequest;
+import io.outboxcdc.operations.deploy.EnvironmentChecks;
 import io.outboxcdc.pipeline.Problem;
 import io.outboxcdc.pipeline.Reading;
-import io.outboxcdc.pipeline.Words;
-import io.outboxcdc.pipeline.check.Checks;
-import io.outboxcdc.pipeline.check.Facts;
-import io.outboxcdc.pipeline.check.finding.CommandHints;
 import io.outboxcdc.pipeline.check.finding.ExclusionSteps;
 import io.outboxcdc.pipeline.connect.ConnectClient;
 import io.outboxcdc.pipeline.connect.ConnectRestException;
-import io.outboxcdc.pipeline.connect.ReportedState;
-import io.outboxcdc.pipeline.connect.TaskFailure;
 import io.outboxcdc.pipeline.connect.reader.ConnectReader;
 import io.outboxcdc.pipeline.connect.reader.ConnectTarget;
 import io.outboxcdc.pipeline.connect.reader.ConnectorFacts;
+import io.outboxcdc.pipeline.kafka.FirstContact;
 import io.outboxcdc.pipeline.model.Pipeline;
-import io.outboxcdc.pipeline.operation.OperationException;
 import io.outboxcdc.pipeline.operation.PostgresOnly;
-import io.outboxcdc.pipeline.postgres.catalog.Catalog;
 import io.outboxcdc.pipeline.postgres.slot.InactiveSlots;
 
 import java.time.Duration;
@@ -30,7 +24,6 @@ import java.util.Optional;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.Consumer;
-import java.util.function.Predicate;
 import java.util.stream.Stream;
 
 /**
@@ -41,22 +34,20 @@ import java.util.stream.Stream;
  */
 public record DoctorReport(Pipeline pipeline, List<Problem> findings) {
 
-    /** The timeout is long, because a Connect cluster responds slowly during a rebalance. */
-    private static final Duration REQUEST_TIMEOUT = Duration.ofSeconds(30);
-
-    private static final Set<String> NOT_READING =
-            Set.of("CONNECTOR_STOPPED", "CONNECTOR_PAUSED", "SLOT_INACTIVE", "TASK_FAILED");
-
     /** Checks a configuration file. It is assumed to be deployed, so an active slot is expected. */
     public static DoctorReport ofFile(DeploymentRequest request) throws InterruptedException {
         Pipeline pipeline = Pipeline.of(request.settings());
         PostgresOnly.require(pipeline);
-        Optional<Problem> kafkaProblem = KafkaOutage.check(request).or(() -> IdentityCheck.ofKafka(pipeline, request));
-        // The file may never have run, so a fix for excluded rows only links to the replay procedure.
-        List<Problem> findings = checkSettings(kafkaProblem.isPresent() ? withoutKafka(request) : request).stream()
-                .map(ExclusionSteps::withLink)
-                .toList();
-        return new DoctorReport(pipeline, prepend(kafkaProblem, AuditAndRecoveryCheck.addTo(findings, request)));
+        Optional<Problem> kafkaProblem = kafkaOutage(request).or(() -> EnvironmentChecks.ofKafka(pipeline, request));
+        try (CheckSession session = new CheckSession(request.database())) {
+            DoctorChecks checks =
+                    new DoctorChecks(kafkaProblem.isPresent() ? request.withoutKafka() : request, session);
+            // The file may never have run, so a fix for excluded rows only links to the replay procedure.
+            List<Problem> findings = checks.withoutWorker().stream()
+                    .map(ExclusionSteps::withLink)
+                    .toList();
+            return new DoctorReport(pipeline, prepend(kafkaProblem, checks.withAuditAndRecovery(findings)));
+        }
     }
 
     /** Checks the requested connector, or each of its shards. If it is not found, or an address is wrong, one report says so. */
@@ -69,10 +60,10 @@ public record DoctorReport(Pipeline pipeline, List<Problem> findings) {
             throws InterruptedException {
         // Read Kafka and Connect concurrently, so that their timeouts do not add up.
         CompletableFuture<Optional<Problem>> probe =
-                CompletableFuture.supplyAsync(() -> KafkaOutage.check(request), Thread::startVirtualThread);
+                CompletableFuture.supplyAsync(() -> kafkaOutage(request), Thread::startVirtualThread);
         Reading<Map<String, ConnectorFacts>> listing = new ConnectReader(cluster, timeout).read();
         Optional<Problem> kafkaOutage = probe.join();
-        DeploymentRequest reachable = kafkaOutage.isPresent() ? withoutKafka(request) : request;
+        DeploymentRequest reachable = kafkaOutage.isPresent() ? request.withoutKafka() : request;
 
         List<ConnectorFacts> shards = ConnectorFacts.withShards(listing.value().orElse(Map.of()), request.name());
         if (shards.isEmpty()) {
@@ -80,7 +71,7 @@ public record DoctorReport(Pipeline pipeline, List<Problem> findings) {
         }
         ConnectorFacts first = shards.get(0);
         PostgresOnly.require(Pipeline.of(first.config()));
-        Optional<Problem> wrongAddress = IdentityCheck.ofDeployed(cluster, first, reachable);
+        Optional<Problem> wrongAddress = EnvironmentChecks.ofDeployed(cluster, first, reachable);
         if (wrongAddress.isPresent()) {
             return List.of(new DoctorReport(first.pipeline(), prepend(kafkaOutage, List.of(wrongAddress.get()))));
         }
@@ -88,14 +79,17 @@ public record DoctorReport(Pipeline pipeline, List<Problem> findings) {
         boolean kafkaIsUp = request.kafka().isPresent() && kafkaOutage.isEmpty();
         Optional<Problem> outage = kafkaOutage.or(() -> workerOutage(cluster.client(timeout), first.name(), kafkaIsUp));
         List<DoctorReport> reports = new ArrayList<>();
-        for (ConnectorFacts shard : shards) {
-            DeploymentRequest deployed = new DeploymentRequest(
-                    shard.name(), shard.config(), reachable.database(), reachable.kafka(), reachable.accepted());
-            List<Problem> findings = outage.isPresent()
-                    ? prepend(outage, prepend(checkState(shard), checkSettings(deployed)))
-                    : checkWithWorker(cluster, shard, deployed, awaitProgress, status);
-            List<Problem> all = AuditAndRecoveryCheck.addTo(withReplaySteps(findings, deployed), deployed);
-            reports.add(new DoctorReport(Pipeline.of(shard.config()), all));
+        try (CheckSession session = new CheckSession(request.database())) {
+            for (ConnectorFacts shard : shards) {
+                DeploymentRequest deployed = new DeploymentRequest(
+                        shard.name(), shard.config(), reachable.database(), reachable.kafka(), reachable.accepted());
+                DoctorChecks checks = new DoctorChecks(deployed, session);
+                List<Problem> findings = outage.isPresent()
+                        ? prepend(outage, prepend(DoctorChecks.state(shard), checks.withoutWorker()))
+                        : checks.withWorker(cluster, shard, awaitProgress, status);
+                reports.add(new DoctorReport(
+                        shard.pipeline(), checks.withAuditAndRecovery(checks.withReplaySteps(findings))));
+            }
         }
         return List.copyOf(reports);
     }
@@ -111,85 +105,12 @@ public record DoctorReport(Pipeline pipeline, List<Problem> findings) {
                 .orElse(List.of());
     }
 
-    /** The full check, by a deployment's plan. If the worker fails to answer, it falls back to {@link #checkSettings}. */
-    private static List<Problem> checkWithWorker(
-            ConnectTarget cluster,
-            ConnectorFacts shard,
-            DeploymentRequest deployed,
-            boolean awaitProgress,
-            Consumer<String> status)
-            throws InterruptedException {
-        Deployment deployment = new Deployment(
-                cluster.client(ConnectClient.CHANGE_TIMEOUT),
-                new ConnectReader(cluster.watching(Set.of(shard.name())), REQUEST_TIMEOUT),
-                deployed);
-        List<Problem> findings = new ArrayList<>(checkState(shard).stream().toList());
-        try {
-            Deployment.Plan plan = deployment.plan();
-            findings.addAll(plan.problems());
-            if (plan.complete()) {
-                findings.addAll(UpgradeSteps.ofDeployed(deployment.connect(), deployed));
-            }
-            if (!plan.complete()) {
-                findings.addAll(checkSettings(deployed));
-            } else if (awaitProgress && findings.stream().noneMatch(Problem::blocksDeployment)) {
-                findings.addAll(deployment.awaitProgress(plan, status));
-            }
-        } catch (OperationException | ConnectRestException e) {
-            // Connect cannot read offsets while Kafka is down, and the other checks may show that cause.
-            findings.add(workerError(String.valueOf(e.getMessage()), "Check the brokers and the worker's log."));
-            findings.addAll(checkSettings(deployed));
-        }
-        return findings.stream().distinct().toList();
-    }
-
-    /** The reduced check, which needs no worker. It compares the settings with the request's database and Kafka. */
-    private static List<Problem> checkSettings(DeploymentRequest request) throws InterruptedException {
-        Pipeline pipeline = Pipeline.of(request.settings());
-        List<Problem> findings = new ArrayList<>();
-        Facts facts = request.facts(
-                request.settings(),
-                List.of(ConnectorFacts.assumed(request.name(), request.settings())),
-                Optional::empty,
-                findings);
-        findings.addAll(Checks.run(pipeline, facts));
-        boolean slotIsInactive = facts.database().flatMap(Catalog::slot).stream()
-                .anyMatch(slot -> slot.activePid().isEmpty());
-        if (slotIsInactive) {
-            String slot = "slot " + pipeline.slot().orElse("");
-            findings.add(Problem.error("SLOT_INACTIVE", slot, "no connector reads " + slot, "Start the connector."));
-        }
-        return findings;
-    }
-
-    /** Makes the fixes for excluded rows end with their replay, and keeps other findings from advising a resume before it. */
-    private static List<Problem> withReplaySteps(List<Problem> findings, DeploymentRequest deployed) {
-        Predicate<Problem> excludes = finding ->
-                ExclusionSteps.excludesRows(finding) && !deployed.accepted().contains(finding.code());
-        if (findings.stream().noneMatch(excludes)) {
-            return findings;
-        }
-        CommandHints hints = CommandHints.ofConnector(deployed.name());
-        List<Problem> completed = new ArrayList<>();
-        for (Problem finding : findings) {
-            if (excludes.test(finding)) {
-                completed.add(finding.withFix(hints.complete(ExclusionSteps.of(List.of(finding)))));
-            } else if (NOT_READING.contains(finding.code())) {
-                completed.add(finding.withFix("Follow the steps of the critical findings, which end by resuming it."));
-            } else {
-                completed.add(finding);
-            }
-        }
-        return completed;
-    }
-
     private static List<Problem> prepend(Optional<Problem> first, List<Problem> others) {
         return Stream.concat(first.stream(), others.stream()).toList();
     }
 
-    private static DeploymentRequest withoutKafka(DeploymentRequest request) {
-        return new DeploymentRequest(
-                request.name(), request.settings(), request.database(), Optional.empty(), request.accepted());
+    private static Optional<Problem> kafkaOutage(DeploymentRequest request) {
+        return request.kafka().flatMap(FirstContact::problem);
     }
 
     /**
@@ -201,16 +122,15 @@ public record DoctorReport(Pipeline pipeline, List<Problem> findings) {
             connect.get(ConnectClient.path(connector) + (kafkaIsUp ? "/config" : "/offsets"));
             return Optional.empty();
         } catch (ConnectRestException e) {
-            String fix = (e.isTimeout() ? "If the worker is busy, raise --timeout. " : "")
-                    + "Check the brokers and the worker's log."
+            String more = (e.isTimeout() ? "If the worker is busy, raise --timeout." : "")
                     + (kafkaIsUp ? "" : " If the offsets topic is large, pass --bootstrap-servers.");
             boolean responded = e.status() != 0;
-            return responded ? Optional.empty() : Optional.of(workerError(String.valueOf(e.getMessage()), fix));
+            return responded ? Optional.empty() : Optional.of(withAdvice(e.problem(), more));
         }
     }
 
-    private static Problem workerError(String problem, String fix) {
-        return Problem.error("KAFKA_CONNECT", "worker", problem, fix);
+    private static Problem withAdvice(Problem problem, String more) {
+        return problem.withFix((problem.fix() + " " + more.strip()).strip());
     }
 
     /** Says why the connector was not found. If Connect is unavailable, it adds what the database alone shows. */
@@ -223,45 +143,14 @@ public record DoctorReport(Pipeline pipeline, List<Problem> findings) {
             return List.of(
                     Problem.error("CONNECTOR_MISSING", object, "there is no " + object + " among " + names.get(), fix));
         }
-        String fix = "Check the worker and --connect-url, or raise --timeout if the request timed out."
-                + " --connector-config FILE also checks the settings and topics without it.";
-        Problem unavailable = workerError(listing.reason().orElse(""), fix);
-        Stream<Problem> ofDatabase = WithoutConnect.check(request).stream().map(ExclusionSteps::withLink);
-        return Stream.concat(Stream.of(unavailable), ofDatabase).toList();
-    }
-
-    private static Optional<Problem> checkState(ConnectorFacts connector) {
-        ReportedState state = connector.reported();
-        String object = "connector " + connector.name();
-        CommandHints hints = CommandHints.ofConnector(connector.name());
-        // Starting a connector whose offset or publication is wrong would skip events.
-        String last = "Fix any other errors first, then ";
-        String restart = last + hints.complete("run outboxctl restart.");
-        if (state.isHalted()) {
-            return Optional.of(Problem.error(
-                    "CONNECTOR_" + state.connector(),
-                    object,
-                    state.whyNotRunning(connector.name()),
-                    last + hints.complete("run outboxctl resume. " + ExclusionSteps.UNLESS_EXCLUDED)));
+        Problem unavailable = withAdvice(
+                listing.problem().orElseThrow(),
+                "After a timeout, raise --timeout. --connector-config FILE checks the settings and topics without the worker.");
+        try (CheckSession session = new CheckSession(request.database())) {
+            List<Problem> ofDatabase = new DoctorChecks(request, session).withoutSettings();
+            return prepend(
+                    Optional.of(unavailable),
+                    ofDatabase.stream().map(ExclusionSteps::withLink).toList());
         }
-        if (!state.failedTasks().isEmpty()) {
-            Optional<TaskFailure> failure = connector.firstFailure();
-            String cause = failure.map(TaskFailure::cause).orElse("no cause given");
-            String fix = failure.flatMap(first -> first.fix(connector.name(), Pipeline.of(connector.config())))
-                    .map(known -> Words.sentence(known) + " ")
-                    .orElse("");
-            return Optional.of(Problem.error("TASK_FAILED", object, "the task has failed: " + cause, fix + restart));
-        }
-        if (state.isRunning()) {
-            return Optional.empty();
-        }
-        String fix = state.awaitsWorker() ? ReportedState.AWAIT_WORKER : restart;
-        return Optional.of(Problem.error(
-                "TASK_NOT_RUNNING",
-                object,
-                state.whyNotRunning(connector.name()),
-                state.awaitsWorker() && state.taskRuns()
-                        ? fix + " " + ConnectorFacts.restartAloneAdvice(connector.name())
-                        : fix));
     }
 }

@@ -1,16 +1,16 @@
 package io.outboxcdc.operations.doctor;
 
+import io.outboxcdc.operations.deploy.CheckSession;
 import io.outboxcdc.operations.deploy.DeploymentRequest;
+import io.outboxcdc.operations.deploy.Snapshot;
 import io.outboxcdc.operations.schema.SchemaCheck;
 import io.outboxcdc.operations.schema.SchemaVersion;
 import io.outboxcdc.pipeline.Problem;
-import io.outboxcdc.pipeline.check.Facts;
 import io.outboxcdc.pipeline.connect.ConnectClient;
 import io.outboxcdc.pipeline.kafka.KafkaCluster;
 import io.outboxcdc.pipeline.model.ConnectorSettings;
 import io.outboxcdc.pipeline.model.Pipeline;
 import io.outboxcdc.pipeline.model.Router;
-import io.outboxcdc.pipeline.postgres.DatabaseAddress;
 import io.outboxcdc.pipeline.postgres.Sql;
 import io.outboxcdc.pipeline.postgres.SqlErrors;
 import io.outboxcdc.pipeline.postgres.catalog.CatalogReader;
@@ -55,18 +55,18 @@ public final class UpgradeSteps {
     }
 
     /** Finds nothing once the worker has a plugin with the current defaults. */
-    static List<Problem> ofDeployed(ConnectClient connect, DeploymentRequest deployed) throws InterruptedException {
+    static List<Problem> ofDeployed(ConnectClient connect, Snapshot snapshot) {
+        DeploymentRequest deployed = snapshot.request();
         Optional<SchemaVersion> plugin =
                 SchemaCheck.pluginVersion(connect.get("/connector-plugins?connectorsOnly=false"), deployed.settings());
         if (plugin.isEmpty() || plugin.get().compareTo(CURRENT_DEFAULTS_SINCE) >= 0) {
             return List.of();
         }
-        // The other checks have already reported a source that cannot be read.
-        Facts facts = deployed.facts(deployed.settings(), List.of(), Optional::empty, new ArrayList<>());
         UpgradeSteps steps = new UpgradeSteps(deployed.settings());
-        List<Problem> findings = new ArrayList<>(steps.ofSettings(facts.kafka().map(KafkaCluster::topicNames)));
-        if (facts.database().isPresent()) {
-            findings.addAll(steps.ofRows(deployed.database().orElseThrow()));
+        List<Problem> findings =
+                new ArrayList<>(steps.ofSettings(snapshot.kafka().value().map(KafkaCluster::topicNames)));
+        if (snapshot.database().value().isPresent()) {
+            findings.addAll(steps.ofRows(snapshot.session()));
         }
         return List.copyOf(findings);
     }
@@ -118,20 +118,18 @@ public final class UpgradeSteps {
     }
 
     /** Reads the shipped tables for headers that the current schema refuses, which would fail their writers' transactions. */
-    public List<Problem> ofRows(DatabaseAddress database) {
-        try (Connection connection = database.connect()) {
-            return SqlTransactions.rolledBack(connection, () -> reservedHeaders(connection));
-        } catch (SQLException e) {
-            return List.of(new Problem(
-                    "NOT_CHECKED",
-                    Problem.Level.INFO,
-                    "schema",
-                    "cannot tell whether writers set reserved headers: " + SqlErrors.firstLine(e),
-                    "Before you apply the schema, check that the router's metric header-collision-total is 0."));
-        }
+    public List<Problem> ofRows(CheckSession session) {
+        return session.check(
+                this::reservedHeaders,
+                e -> Problem.info(
+                        "NOT_CHECKED",
+                        "schema",
+                        "cannot tell whether writers set reserved headers: " + SqlErrors.firstLine(e),
+                        "Before you apply the schema, check that the router's metric header-collision-total is 0."));
     }
 
     private List<Problem> reservedHeaders(Connection connection) throws SQLException {
+        SqlTransactions.begin(connection);
         Sql.execute(connection, "SET LOCAL statement_timeout = '30s'");
         List<Problem> findings = new ArrayList<>();
         for (CatalogTable table : new CatalogReader(connection).outboxTables(upgraded)) {

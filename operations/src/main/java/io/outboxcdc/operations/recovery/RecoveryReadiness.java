@@ -17,7 +17,7 @@ import java.util.Optional;
 /** Finds what would stop or impair an unattended recovery, while the slot is still intact. It reads no outbox row, and changes nothing. */
 public record RecoveryReadiness(Connection connection, Pipeline pipeline) {
 
-    private static final String NEEDS_OPERATOR = "RECOVERY_NEEDS_OPERATOR";
+    static final String NEEDS_OPERATOR = "RECOVERY_NEEDS_OPERATOR";
     private static final String WOULD_REFUSE = "a lost slot would not be recovered unattended, because ";
 
     public List<Problem> findings() throws SQLException {

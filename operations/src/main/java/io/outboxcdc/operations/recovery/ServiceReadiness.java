@@ -1,12 +1,14 @@
 package io.outboxcdc.operations.recovery;
 
 import io.outboxcdc.operations.slot.SlotContext;
+import io.outboxcdc.pipeline.Problem;
 import io.outboxcdc.pipeline.Words;
 import io.outboxcdc.pipeline.binding.Misdirection;
 
 import java.sql.Connection;
 import java.sql.SQLException;
 import java.time.Duration;
+import java.util.List;
 import java.util.Optional;
 import java.util.stream.Collectors;
 
@@ -22,7 +24,7 @@ final class ServiceReadiness {
 
     private final RecoveryOptions options;
     private Optional<String> obstacle = Optional.empty();
-    private String limits = "";
+    private List<Problem> limits = List.of();
     private long nextCheck = System.nanoTime();
 
     ServiceReadiness(RecoveryOptions options) {
@@ -42,8 +44,7 @@ final class ServiceReadiness {
             limits = new RecoveryReadiness(connection, target.scope().tables().pipeline())
                     .findings().stream()
                             .filter(finding -> finding.code().matches("RECOVERY_NEEDS_OPERATOR|RECOVERY_ORDER"))
-                            .map(finding -> " [" + finding.code() + "] " + finding.cause() + ".")
-                            .collect(Collectors.joining());
+                            .toList();
         }
         nextCheck = System.nanoTime() + (obstacle.isEmpty() ? WHILE_READY : WHILE_BLOCKED).toNanos();
     }
@@ -55,7 +56,15 @@ final class ServiceReadiness {
 
     /** Sentences about the recoveries that would need an operator, or empty text. */
     String limits() {
-        return limits;
+        return limits.stream()
+                .map(limit -> " [" + limit.code() + "] " + limit.cause() + ".")
+                .collect(Collectors.joining());
+    }
+
+    /** The same sentences, if any of them is about more than the order of a replay. */
+    Optional<String> needsOperator() {
+        boolean refuses = limits.stream().anyMatch(limit -> limit.code().equals(RecoveryReadiness.NEEDS_OPERATOR));
+        return refuses ? Optional.of(limits().strip()) : Optional.empty();
     }
 
     private Optional<String> preflight(RecoveryPreflight preflight) throws SQLException {

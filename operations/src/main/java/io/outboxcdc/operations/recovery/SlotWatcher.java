@@ -41,7 +41,12 @@ public final class SlotWatcher {
         RETRYING
     }
 
-    public record Update(State state, String message) {}
+    /** {@code needsOperator} is why a recovery of the intact slot could not be unattended. The message says so too. */
+    public record Update(State state, String message, Optional<String> needsOperator) {
+        Update(State state, String message) {
+            this(state, message, Optional.empty());
+        }
+    }
 
     /** The facts that are cheap to read. A plan reads all topics, so it is repeated with a backoff while these stay the same. */
     private record Symptoms(ConnectorStatus connector, boolean usable, boolean active, boolean replayPending) {}
@@ -239,9 +244,10 @@ public final class SlotWatcher {
         checkedEarlierList = true;
         listed = Optional.empty();
         String streaming = "The task is running, and slot " + target.slot() + " is being read." + readiness.limits();
-        readiness
+        listener.accept(readiness
                 .obstacle()
-                .ifPresentOrElse(reason -> report(State.WAITING, reason), () -> report(State.STREAMING, streaming));
+                .map(reason -> new Update(State.WAITING, reason))
+                .orElse(new Update(State.STREAMING, streaming, readiness.needsOperator())));
     }
 
     private boolean reportIfIncomplete(RecoveryTarget target) {

@@ -2,10 +2,7 @@ package io.outboxcdc.operations.schema;
 
 import com.fasterxml.jackson.databind.JsonNode;
 import io.outboxcdc.pipeline.Problem;
-import io.outboxcdc.pipeline.connect.ConnectClient;
-import io.outboxcdc.pipeline.connect.ConnectRestException;
 import io.outboxcdc.pipeline.model.Pipeline;
-import io.outboxcdc.pipeline.postgres.DatabaseAddress;
 import io.outboxcdc.pipeline.postgres.Sql;
 import io.outboxcdc.pipeline.postgres.catalog.CatalogReader;
 import io.outboxcdc.pipeline.postgres.catalog.CatalogTable;
@@ -34,32 +31,25 @@ public final class SchemaCheck {
 
     private SchemaCheck() {}
 
-    /** Reports nothing for tables that the scripts did not install, or for a connector that does not use the plugin. */
-    public static List<Problem> run(ConnectClient connect, DatabaseAddress database, Map<String, String> settings) {
+    /** Reports nothing for tables that the scripts did not install. Leaves a transaction open. */
+    public static List<Problem> run(Connection connection, Pipeline pipeline, SchemaVersion plugin)
+            throws SQLException {
         List<Problem> findings = new ArrayList<>();
-        try (Connection connection = database.connect(Map.of("prepareThreshold", "0", "autosave", "always"))) {
-            Optional<SchemaVersion> plugin =
-                    pluginVersion(connect.get("/connector-plugins?connectorsOnly=false"), settings);
-            if (plugin.isEmpty()) {
-                return findings;
-            }
-            // In a transaction, so that a pooler does not keep the setting.
-            SqlTransactions.begin(connection);
-            Sql.execute(connection, "SET LOCAL lock_timeout = '5s'");
-            for (CatalogTable table : new CatalogReader(connection).outboxTables(Pipeline.of(settings))) {
-                compare(new SchemaReader(connection).outbox(table.id()), plugin.get())
-                        .ifPresent(findings::add);
-            }
-            connection.rollback();
-        } catch (SQLException | ConnectRestException e) {
-            findings.add(new Problem(
-                    "NOT_CHECKED",
-                    Problem.Level.INFO,
-                    "schema",
-                    "cannot compare the schema's version with the plugin's: " + e.getMessage(),
-                    "Run outboxctl schema status as the pipeline's monitor or owner role."));
+        // In a transaction, so that a pooler does not keep the setting.
+        SqlTransactions.begin(connection);
+        Sql.execute(connection, "SET LOCAL lock_timeout = '5s'");
+        for (CatalogTable table : new CatalogReader(connection).outboxTables(pipeline)) {
+            compare(new SchemaReader(connection).outbox(table.id()), plugin).ifPresent(findings::add);
         }
         return findings;
+    }
+
+    public static Problem notChecked(SQLException e) {
+        return Problem.info(
+                "NOT_CHECKED",
+                "schema",
+                "cannot compare the schema's version with the plugin's: " + e.getMessage(),
+                "Run outboxctl schema status as the pipeline's monitor or owner role.");
     }
 
     /** Of several installed versions, Connect runs the newest unless the connector pins one. */

@@ -1,6 +1,5 @@
 package io.outboxcdc.operations.deploy;
 
-import io.outboxcdc.pipeline.Problem;
 import io.outboxcdc.pipeline.kafka.TopicFollower;
 import io.outboxcdc.pipeline.model.Pipeline;
 import org.apache.kafka.common.message.ApiVersionsResponseData;
@@ -26,7 +25,6 @@ import java.net.InetAddress;
 import java.net.ServerSocket;
 import java.net.Socket;
 import java.nio.ByteBuffer;
-import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
@@ -66,11 +64,9 @@ class AdvertisedAddressTest {
 
     @Test
     void deployNamesTheAddressAndDoesNotBlameTheFlag() throws Exception {
-        List<Problem> findings = new ArrayList<>();
 
-        assertThat(KafkaReview.read(client, Pipeline.of(Map.of()), findings)).isEmpty();
-        assertThat(findings)
-                .singleElement()
+        assertThat(Snapshot.readKafka(client, Pipeline.of(Map.of())).problem())
+                .get()
                 .asString()
                 .contains("127.0.0.1:" + closedPort, "advertised.listeners")
                 .doesNotContain("Correct --bootstrap-servers");

@@ -41,7 +41,7 @@ final class TransformChecks {
                     .ifPresent(doubt -> out.warn(
                             "DEAD_LETTER_TOPIC_UNKNOWN",
                             doubt + ": status and the monitor cannot count dead letters",
-                            doubt.startsWith("transform") ? EXEMPT + "." : "Spell the value out."));
+                            chain.referencedDeadLetterTopic().isPresent() ? "Spell the value out." : EXEMPT + "."));
         }
     }
 

@@ -37,6 +37,11 @@ public record ReportedState(String name, RunState connector, String trace, List<
                     + " scheduled.rebalance.max.delay.ms (5 minutes by default). Check that the workers run, and wait: a restart of the connector does not help."
                     + " To shorten the next wait, lower that setting on the workers.";
 
+    /** The advice for a connector that {@linkplain #lacksTasks lacks tasks}. */
+    public static final String CHECK_ADVERTISED =
+            "Check that each worker can reach the others at their rest.advertised.host.name and rest.advertised.port."
+                    + " Their logs name the address that fails, and a restart of the connector does not help.";
+
     /** Why a command refuses a connector whose state {@linkplain #mayHideStop may hide a stop}. */
     public static final String NO_WORKER =
             "the connector is not assigned to a worker, so Connect does not show whether it was stopped."
@@ -107,6 +112,11 @@ public record ReportedState(String name, RunState connector, String trace, List<
                 && (connector == UNASSIGNED || taskStates().contains(UNASSIGNED));
     }
 
+    /** Whether it runs without a task. That lasts while its worker cannot send the tasks' settings to the cluster's leader. */
+    public boolean lacksTasks() {
+        return connector == RUNNING && tasks.isEmpty();
+    }
+
     /** Whether the connector has no worker, and either no tasks, as after a stop, or only paused ones. */
     public boolean mayHideStop() {
         return isTransient() && taskStates().stream().allMatch(PAUSED::equals);
@@ -157,6 +167,10 @@ public record ReportedState(String name, RunState connector, String trace, List<
         }
         if (connector == FAILED) {
             return subject + " has FAILED";
+        }
+        if (lacksTasks()) {
+            return subject + " is RUNNING and has no task, as when the workers cannot reach each other at their"
+                    + " rest.advertised.host.name";
         }
         return subject + " is " + connector + " and has "
                 + (tasks.isEmpty() ? "no task" : "no running task (" + describeTasks() + ")");

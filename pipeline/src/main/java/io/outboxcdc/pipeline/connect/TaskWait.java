@@ -83,8 +83,10 @@ public record TaskWait(ConnectClient connect, String name, Duration limit, Consu
 
     public void untilRunning() {
         if (!Poll.until(this::isRunning, limit)) {
+            ReportedState state = state();
             throw new OperationException(
-                    "Connector %s is not running after %d s: %s.".formatted(name, limit.toSeconds(), state().states()));
+                    "Connector %s is not running after %d s: %s.".formatted(name, limit.toSeconds(), state.states())
+                            + (state.lacksTasks() ? " " + ReportedState.CHECK_ADVERTISED : ""));
         }
     }
 

@@ -1,5 +1,7 @@
 package io.outboxcdc.pipeline.connect;
 
+import io.outboxcdc.pipeline.postgres.LoginFailure;
+
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
@@ -46,21 +48,11 @@ final class UpstreamErrors {
 
     /** The fixes, by a pattern of the cause. The first match wins. */
     private static final List<Map.Entry<String, String>> FIXES = List.of(
-            Map.entry(
-                    "is not permitted to log in|pg_hba.conf",
-                    "Let the connector's role log in: check its LOGIN attribute and pg_hba.conf."),
-            Map.entry(
-                    "password authentication failed|role .* (does not exist|is not)",
-                    "Correct database.user and database.password, or the password file or variable that they refer to;"
-                            + " see docs/how-to/tls-and-kubernetes.md#rotate-passwords."),
             Map.entry("(?i)publication .*(does not exist|disabled)", PUBLICATION_FIX),
             Map.entry("slot .* is active", SLOT_IN_USE_FIX),
             Map.entry(
                     "no longer available on the server|can no longer|WAL segment .* has already been removed",
                     "The slot no longer has the WAL that the connector needs. See outboxctl slot --help."),
-            Map.entry(
-                    "UnknownHost|[Cc]onnection .*refused",
-                    "Correct database.hostname and database.port; the worker must be able to reach them."),
             Map.entry(
                     "target replication factor",
                     "Start the stopped brokers, or lower topic.creation.*.replication.factor."),
@@ -91,10 +83,13 @@ final class UpstreamErrors {
     }
 
     static Optional<String> fix(String text) {
-        return FIXES.stream()
-                .filter(fix -> Pattern.compile(fix.getKey()).matcher(text).find())
-                .map(Map.Entry::getValue)
-                .findFirst();
+        return LoginFailure.quotedIn(text)
+                .map(LoginFailure::connectorAdvice)
+                .or(() -> FIXES.stream()
+                        .filter(fix ->
+                                Pattern.compile(fix.getKey()).matcher(text).find())
+                        .map(Map.Entry::getValue)
+                        .findFirst());
     }
 
     /** Adds the fix to a topic collision, which blocks every later event. */

@@ -72,7 +72,7 @@ public final class KafkaClients {
     /** Throws {@link KafkaException} unless Kafka answers in time. */
     public static void check(Properties client) {
         try (KafkaConsumer<byte[], byte[]> consumer = consumer(settings(client))) {
-            AdvertisedAddresses.requireReachable(consumer, client);
+            KafkaFailure.requireReachableLeaders(client, topics(consumer));
         }
     }
 
@@ -107,12 +107,9 @@ public final class KafkaClients {
         return found;
     }
 
-    /** Names the brokers and the cause. */
-    public static String failure(Properties client, KafkaException e) {
-        Throwable cause = e.getCause() instanceof KafkaException ? e.getCause() : e;
-        return "Kafka cannot be read at %s: %s"
-                        .formatted(client.getProperty(ConsumerConfig.BOOTSTRAP_SERVERS_CONFIG), cause.getMessage())
-                + KafkaAcls.missing(client, e).map(" "::concat).orElse("");
+    /** Names the brokers, the cause and any remedy. */
+    public static String failure(Map<?, ?> client, KafkaException e) {
+        return KafkaFailure.problem(client, e).message();
     }
 
     /** The settings by name, without those that cannot be read for any reason. */

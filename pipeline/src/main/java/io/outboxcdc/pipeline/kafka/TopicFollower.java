@@ -41,7 +41,7 @@ public final class TopicFollower implements AutoCloseable {
         this.consumer = KafkaClients.consumer(KafkaClients.settings(client));
         this.partitions = partitions;
         try {
-            AdvertisedAddresses.requireReachable(consumer, client);
+            KafkaFailure.requireReachableLeaders(client, KafkaClients.topics(consumer));
             refresh();
             if (since.map(Instant.EPOCH::isBefore).orElse(true)) {
                 consumer.endOffsets(consumer.assignment()).forEach(consumer::seek);

@@ -64,11 +64,8 @@ public record TransformChain(Pipeline pipeline) {
 
     /** Why {@link #deadLetterTopics()} may lack dead letters, given the topics that exist. */
     public Optional<String> deadLetterDoubt(Set<String> existing) {
-        String option = "dead.letter.topic";
         return Stream.of(
-                        pipeline.routers().stream()
-                                .filter(router -> router.options().isReference(option))
-                                .map(router -> "a config provider supplies " + router.setting(option)),
+                        referencedDeadLetterTopic().map(setting -> "a config provider supplies " + setting).stream(),
                         sharedTopics().stream()
                                 .map(topic -> "a transform sends dead letters to the event topic " + topic),
                         deadLetters()
@@ -78,6 +75,15 @@ public record TransformChain(Pipeline pipeline) {
                                 .flatMap(letters -> letters.mayBeRenamedBy(existing).stream())
                                 .map(alias -> "transform " + alias + " may rename the dead-letter topic"))
                 .flatMap(Function.identity())
+                .findFirst();
+    }
+
+    /** The setting of a dead-letter topic that only the worker can resolve. */
+    public Optional<String> referencedDeadLetterTopic() {
+        String option = "dead.letter.topic";
+        return pipeline.routers().stream()
+                .filter(router -> router.options().isReference(option))
+                .map(router -> router.setting(option))
                 .findFirst();
     }
 

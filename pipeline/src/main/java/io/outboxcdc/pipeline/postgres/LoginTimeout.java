@@ -1,7 +1,5 @@
 package io.outboxcdc.pipeline.postgres;
 
-import io.outboxcdc.service.ConnectionFailure;
-
 import java.sql.Connection;
 import java.sql.DriverManager;
 import java.sql.SQLException;
@@ -40,15 +38,7 @@ final class LoginTimeout {
         try {
             return DriverManager.getConnection(jdbcUrl, properties);
         } catch (SQLException e) {
-            String why = ConnectionFailure.why(e);
-            if (!why.contains("timed out")) {
-                throw e;
-            }
-            throw new SQLException(
-                    why.replaceFirst("[.]?$", ".")
-                            + " If logins are slow, raise connectTimeout in a JDBC URL, or connect_timeout in a libpq URI.",
-                    e.getSQLState(),
-                    e);
+            throw LoginFailure.explain(e);
         }
     }
 

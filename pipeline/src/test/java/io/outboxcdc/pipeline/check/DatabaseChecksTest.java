@@ -34,7 +34,7 @@ class DatabaseChecksTest {
     private Optional<Publication> publication =
             Optional.of(new Publication(1, List.of("insert"), true, Optional.empty(), false));
     private Optional<ReplicationSlot> slot = slot("pgoutput", "shop", Optional.empty());
-    private Optional<Role> role = Optional.of(new Role(true, true));
+    private Optional<Role> role = Optional.of(new Role("outbox_cdc", true, true, false));
 
     @Test
     void anEmptyDatabaseGivesAllFindingsAtOnceUnlessTheRelayPublishesIt() {
@@ -108,7 +108,7 @@ class DatabaseChecksTest {
 
     @Test
     void aFindingIsOneLineWithItsFix() {
-        role = Optional.of(new Role(false, true));
+        role = Optional.of(new Role("outbox_cdc", false, true, false));
 
         assertThat(findings())
                 .singleElement()

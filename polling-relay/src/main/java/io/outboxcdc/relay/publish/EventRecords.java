@@ -1,5 +1,7 @@
 package io.outboxcdc.relay.publish;
 
+import com.fasterxml.jackson.databind.JsonNode;
+import com.fasterxml.jackson.databind.ObjectMapper;
 import io.outboxcdc.relay.change.ChangeRecords;
 import io.outboxcdc.relay.core.EventRow;
 import io.outboxcdc.relay.core.Letter;
@@ -18,6 +20,7 @@ import org.apache.kafka.connect.header.Header;
 import org.apache.kafka.connect.source.SourceRecord;
 import org.apache.kafka.connect.storage.StringConverter;
 
+import java.io.IOException;
 import java.nio.charset.StandardCharsets;
 import java.time.Instant;
 import java.util.HashMap;
@@ -32,6 +35,8 @@ public final class EventRecords {
 
     /** The header that the router gives to dead letters. */
     static final String DEAD_LETTER_HEADER = HeaderNames.ERROR_REASON;
+
+    private static final ObjectMapper JSON = new ObjectMapper();
 
     private final ChangeRecords changes;
     private final String deadLetterTopic;
@@ -128,7 +133,17 @@ public final class EventRecords {
         }
         String reason =
                 new String(record.headers().lastHeader(DEAD_LETTER_HEADER).value(), StandardCharsets.UTF_8);
-        boolean omitsValue = new String(record.value(), StandardCharsets.UTF_8).contains(DeadLetterRecord.OMITTED);
-        return Optional.of(new Letter(row, reason, omitsValue));
+        return Optional.of(new Letter(row, reason, omitsValue(record.value())));
+    }
+
+    /** Reads the letter's own members, since a payload may contain any text. */
+    private boolean omitsValue(byte[] letter) {
+        try {
+            JsonNode members = JSON.readTree(letter);
+            return changes.columns().stream().anyMatch(column -> members.has(column.name() + DeadLetterRecord.OMITTED));
+        } catch (IOException _) {
+            // It exceeds a limit of the parser. A copy of the row does no harm.
+            return true;
+        }
     }
 }

@@ -13,6 +13,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
+import org.junit.jupiter.params.provider.ValueSource;
 
 import java.io.IOException;
 import java.nio.file.Files;
@@ -71,6 +72,33 @@ class FollowedFindingsIT extends EachPostgresVersion {
                 .noneMatch(found -> found.text().contains(";"));
         database.run("UPDATE outbox SET event_type = 'x'", "DELETE FROM outbox");
         assertBothSlotsGetARow("outbox", 1);
+    }
+
+    @ParameterizedTest
+    @ValueSource(strings = {"ALL TABLES", "TABLE outbox, orders, \"Order Log\", visits, full_rows, deferred"})
+    void everyPublishedTableWhoseUpdatesFailIsNamed(String tables) throws Exception {
+        install(Table.OWN);
+        database.run(
+                "ALTER TABLE outbox ADD PRIMARY KEY (id)",
+                "CREATE TABLE orders (id int PRIMARY KEY); CREATE TABLE \"Order Log\" (line text)",
+                "CREATE TABLE deferred (id int PRIMARY KEY DEFERRABLE); CREATE UNLOGGED TABLE scratch (line text)",
+                "CREATE TABLE visits (day int) PARTITION BY LIST (day); CREATE TABLE visits_1 PARTITION OF visits DEFAULT",
+                "CREATE TABLE full_rows (line text); ALTER TABLE full_rows REPLICA IDENTITY FULL",
+                "DROP PUBLICATION outbox; CREATE PUBLICATION outbox FOR " + tables);
+        String code = "TABLE_WITHOUT_REPLICA_IDENTITY";
+
+        assertThat(doctor())
+                .filteredOn(found -> found.code().equals(code))
+                .singleElement()
+                .extracting(PrintedAdvice::text)
+                .asString()
+                .contains("public.\"Order Log\"", "public.deferred", "public.visits_1")
+                .doesNotContain("orders", "full_rows", "scratch");
+
+        database.run(advice(code).statements());
+
+        database.run("UPDATE \"Order Log\" SET line = ''", "DELETE FROM visits", "DELETE FROM deferred");
+        assertThat(doctor()).noneMatch(found -> found.code().equals(code));
     }
 
     @ParameterizedTest(name = "{0}")

@@ -4,6 +4,7 @@ import io.outboxcdc.it.sql.fixture.EachPostgresVersion;
 import io.outboxcdc.it.sql.fixture.Events;
 import io.outboxcdc.it.sql.fixture.Recovery;
 import io.outboxcdc.it.sql.schema.SchemaUpgradeIT;
+import io.outboxcdc.operations.deploy.CheckSession;
 import io.outboxcdc.operations.doctor.UpgradeSteps;
 import io.outboxcdc.pipeline.Problem;
 import org.junit.jupiter.api.io.TempDir;
@@ -14,6 +15,7 @@ import java.nio.file.Path;
 import java.time.Instant;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
@@ -62,9 +64,9 @@ class UpgradeFindingsIT extends EachPostgresVersion {
     }
 
     private List<String> codes() {
-        return STEPS.ofRows(Recovery.address(database)).stream()
-                .map(Problem::code)
-                .toList();
+        try (CheckSession session = new CheckSession(Optional.of(Recovery.address(database)))) {
+            return STEPS.ofRows(session).stream().map(Problem::code).toList();
+        }
     }
 
     private static String withHeader(String name) {

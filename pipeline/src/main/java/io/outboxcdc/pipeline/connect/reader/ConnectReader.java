@@ -72,7 +72,7 @@ public final class ConnectReader {
                                     offsets.getOrDefault(connector.getKey(), NOT_WATCHED))));
             return Reading.known(found);
         } catch (ConnectRestException e) {
-            return Reading.unknown(String.valueOf(e.getMessage()));
+            return Reading.failed(e.problem());
         }
     }
 

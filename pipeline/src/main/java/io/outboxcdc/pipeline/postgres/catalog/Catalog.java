@@ -51,5 +51,14 @@ public record Catalog(
     }
 
     /** The connector's login. */
-    public record Role(boolean canLogIn, boolean canReplicate) {}
+    public record Role(String name, boolean canLogIn, boolean canReplicate, boolean atConnectionLimit) {}
+
+    /** Why a connector that is not connected cannot log in, if it is for lack of a free connection. */
+    public Optional<String> whyNoConnection() {
+        if (server.connectionsTaken()) {
+            return Optional.of("PostgreSQL has no free connection for it (max_connections)");
+        }
+        return role.filter(Role::atConnectionLimit)
+                .map(full -> "its role " + full.name() + " is at its CONNECTION LIMIT");
+    }
 }

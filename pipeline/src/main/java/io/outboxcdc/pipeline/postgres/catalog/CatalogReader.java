@@ -55,7 +55,11 @@ public final class CatalogReader {
                 selection.missing(tables),
                 publication,
                 slot(slot),
-                Sql.first(connection, CatalogSql.ROLE, row -> new Role(row.getBoolean(1), row.getBoolean(2)), role),
+                Sql.first(
+                        connection,
+                        CatalogSql.ROLE,
+                        row -> new Role(role, row.getBoolean(1), row.getBoolean(2), row.getBoolean(3)),
+                        role),
                 new ShardReader(connection).publications(pipeline.publication().orElse("")));
     }
 
@@ -89,6 +93,15 @@ public final class CatalogReader {
         return Sql.list(
                 connection,
                 CatalogSql.PUBLISHED,
+                row -> new TableName(row.getString(1), row.getString(2)),
+                publication);
+    }
+
+    /** The tables and partitions whose updates or deletes fail because of this publication. It reads all of {@code pg_class}. */
+    public List<TableName> tablesWithoutIdentity(String publication) throws SQLException {
+        return Sql.list(
+                connection,
+                with + CatalogSql.WITHOUT_IDENTITY,
                 row -> new TableName(row.getString(1), row.getString(2)),
                 publication);
     }

@@ -11,7 +11,9 @@ final class CatalogSql {
 
     static final String ROLE = """
             SELECT r.rolcanlogin, r.rolreplication OR r.rolsuper OR EXISTS (
-                SELECT FROM pg_roles m WHERE m.rolname = 'rds_replication' AND pg_has_role(r.oid, m.oid, 'MEMBER'))
+                SELECT FROM pg_roles m WHERE m.rolname = 'rds_replication' AND pg_has_role(r.oid, m.oid, 'MEMBER')),
+                r.rolconnlimit >= 0 AND NOT r.rolsuper AND r.rolconnlimit <= (
+                    SELECT count(*) FROM pg_stat_activity WHERE usesysid = r.oid AND backend_type IS DISTINCT FROM 'walsender')
             FROM pg_roles r WHERE r.rolname = ?
             """;
 
@@ -102,6 +104,21 @@ final class CatalogSql {
             FROM pg_class c LEFT JOIN members m ON m.prrelid = c.oid AND m.prpubid = (SELECT oid FROM pub)
             WHERE c.oid = ANY (?::oid[]) ORDER BY c.relnamespace, c.relname
             """.formatted(SHARD.existsSql("c"), SLOT.existsSql("c"));
+
+    /** A deferrable primary key is no identity. Objects below OID 16384 come from initdb, and are never published. */
+    static final String WITHOUT_IDENTITY = """
+            , lineage (leaf, oid) AS (
+                SELECT c.oid, c.oid FROM pg_class c, pub
+                WHERE (pubupdate OR pubdelete) AND relkind = 'r' AND relpersistence = 'p' AND c.oid >= 16384 AND relreplident <> 'f'
+                    AND NOT EXISTS (SELECT FROM pg_index WHERE indrelid = c.oid AND indisvalid AND indimmediate
+                        AND (indisreplident AND relreplident = 'i' OR indisprimary AND relreplident = 'd'))
+                UNION ALL
+                SELECT leaf, inhparent FROM lineage JOIN pg_class USING (oid) JOIN pg_inherits ON inhrelid = oid WHERE relispartition)
+            SELECT DISTINCT nspname, c.relname
+            FROM lineage l JOIN pg_class a USING (oid) JOIN pg_class c ON c.oid = leaf JOIN pg_namespace n ON n.oid = c.relnamespace, pub
+            WHERE puballtables OR a.relnamespace IN (SELECT pnnspid FROM schemas) OR (pub.oid, l.oid) IN (SELECT prpubid, prrelid FROM members)
+            ORDER BY 1, 2
+            """;
 
     static final String COLUMNS = """
             SELECT a.attrelid, a.attname, format_type(coalesce(nullif(t.typbasetype, 0), t.oid), NULL) AS type, t.typcategory,

@@ -125,6 +125,13 @@ public final class StreamErrors {
                 : error;
     }
 
+    /** Fails the task at once with this cause if the error is a refused login. Any other error is returned as it is. */
+    public static RuntimeException failIfLoginRefused(RuntimeException error, String cause) {
+        return hasSqlCause(error, sql -> obstacle(sql).equals(Optional.of(TaskCode.LOGIN_REFUSED)))
+                ? new DeliveryException(TaskCode.LOGIN_REFUSED, cause)
+                : error;
+    }
+
     private static boolean hasSqlCause(Throwable error, Predicate<SQLException> test) {
         return causes(error).anyMatch(cause -> cause instanceof SQLException sql && test.test(sql));
     }

@@ -2,6 +2,7 @@ package io.outboxcdc.operations.deploy;
 
 import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.ObjectMapper;
+import io.outboxcdc.pipeline.check.Findings;
 import io.outboxcdc.pipeline.model.Pipeline;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
@@ -13,7 +14,7 @@ import java.util.stream.Collectors;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-class StopReviewTest {
+class StopChecksTest {
 
     @ParameterizedTest
     @CsvSource(delimiter = '|', textBlock = """
@@ -32,10 +33,13 @@ class StopReviewTest {
             throws IOException {
         JsonNode offsets = new ObjectMapper().readTree(offset.isEmpty() ? "[]" : "[{\"offset\": " + offset + "}]");
 
-        String found = new StopReview("shop", with(setting, before), hasTask)
-                .ofUpdate(with(setting, after), () -> offsets).stream()
-                        .map(finding -> finding.level() + " " + finding.code())
-                        .collect(Collectors.joining(", "));
+        String found = Findings.of(
+                        "connector shop",
+                        out -> new UpdateChecks(with(setting, before), with(setting, after), out)
+                                .stop(hasTask, () -> offsets))
+                .stream()
+                .map(finding -> finding.level() + " " + finding.code())
+                .collect(Collectors.joining(", "));
 
         assertThat(found).isEqualTo(expected);
     }

@@ -2,6 +2,7 @@ package io.outboxcdc.operations.deploy;
 
 import io.outboxcdc.delivery.topic.EventTopics;
 import io.outboxcdc.pipeline.Problem;
+import io.outboxcdc.pipeline.check.Findings;
 import io.outboxcdc.pipeline.model.Pipeline;
 import org.junit.jupiter.api.Test;
 
@@ -13,7 +14,7 @@ import java.util.Optional;
 import static org.assertj.core.api.Assertions.assertThat;
 
 /** Before a switch, {@code deploy} names each kind of row that would no longer be published, and the option that keeps it. */
-class SwitchReviewTest {
+class SwitchChecksTest {
     private static final String STOCK = "io.debezium.transforms.outbox.EventRouter";
     private static final String OURS = "io.outboxcdc.router.OutboxRouter";
     private static final String COMPATIBLE = "transforms.outbox.stock.compatible";
@@ -101,7 +102,10 @@ class SwitchReviewTest {
     }
 
     private List<Problem> review(String running, String next) {
-        return new SwitchReview(pipeline(running), pipeline(next), Optional.empty()).findings(List.of());
+        return Findings.of(
+                "",
+                out -> SwitchChecks.run(
+                        pipeline(running), pipeline(next), List.of(), new CheckSession(Optional.empty()), out));
     }
 
     private Pipeline pipeline(String router) {

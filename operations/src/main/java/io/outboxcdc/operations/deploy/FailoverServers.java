@@ -4,6 +4,7 @@ import io.outboxcdc.pipeline.Problem;
 import io.outboxcdc.pipeline.check.FailoverChecks;
 import io.outboxcdc.pipeline.model.Pipeline;
 import io.outboxcdc.pipeline.postgres.DatabaseAddress;
+import io.outboxcdc.pipeline.postgres.LoginFailure;
 import io.outboxcdc.pipeline.postgres.catalog.ClusterNode;
 import io.outboxcdc.pipeline.postgres.catalog.Patroni;
 import io.outboxcdc.service.ConnectionFailure;
@@ -19,7 +20,7 @@ import java.util.Map;
 import java.util.Optional;
 
 /** Reads the primary, its standbys and Patroni for the failover checks. */
-public record FailoverReview(DatabaseAddress database, List<DatabaseAddress> standbys, Optional<URI> patroniUrl) {
+public record FailoverServers(DatabaseAddress database, List<DatabaseAddress> standbys, Optional<URI> patroniUrl) {
 
     /** Warnings and notes only; none if the {@code known} findings say that the database is unreadable. */
     public List<Problem> findings(Pipeline pipeline, List<Problem> known) {
@@ -45,7 +46,8 @@ public record FailoverReview(DatabaseAddress database, List<DatabaseAddress> sta
         try (Connection connection = address.connect()) {
             return Optional.of(ClusterNode.read(connection, slot));
         } catch (SQLException e) {
-            findings.add(unreadable("server " + address, String.valueOf(e.getMessage())));
+            Problem failure = LoginFailure.problem(e);
+            findings.add(unreadable("server " + address, failure.cause()).withSteps(failure.steps()));
             return Optional.empty();
         }
     }

@@ -1,6 +1,7 @@
 package io.outboxcdc.operations.deploy;
 
 import io.outboxcdc.pipeline.Problem;
+import io.outboxcdc.pipeline.check.Findings;
 import io.outboxcdc.pipeline.model.Pipeline;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
@@ -12,7 +13,7 @@ import java.util.stream.Stream;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-class KeyReviewTest {
+class KeyChecksTest {
 
     @ParameterizedTest
     @CsvSource(delimiter = '|', textBlock = """
@@ -31,7 +32,8 @@ class KeyReviewTest {
             name=a                        | transforms.o.table.fields.additional.placement=p:header | ''
             """)
     void onlyAnUpdateThatCanMoveAggregatesIsRefused(String before, String after, String setting) {
-        List<Problem> findings = KeyReview.findings(pipeline(before), pipeline(after), List.of());
+        List<Problem> findings =
+                Findings.of("", out -> new UpdateChecks(pipeline(before), pipeline(after), out).keys(List.of()));
 
         assertThat(findings)
                 .allMatch(

@@ -26,7 +26,7 @@ import java.util.Optional;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-class OffsetReviewTest {
+class OffsetChecksTest {
 
     @ParameterizedTest
     @CsvSource({
@@ -107,14 +107,14 @@ class OffsetReviewTest {
         SlotContext promoted = context(slot, null, slot);
         Pipeline pipeline = Pipeline.of(Map.of("slot.name", "outbox", "connector.class", plugin));
 
-        assertThat(OffsetReview.problems(
-                        pipeline, new SlotContext(promoted.server(), promoted.slot(), Optional.of(reader)), 2))
+        assertThat(OffsetChecks.of(pipeline, new SlotContext(promoted.server(), promoted.slot(), Optional.of(reader)))
+                        .position(2))
                 .extracting(Problem::code)
                 .isEqualTo(Optional.ofNullable(code).stream().toList());
     }
 
     private static List<Problem> problems(String slot, SlotContext context) {
-        return OffsetReview.problems(Pipeline.of(Map.of("slot.name", slot)), context, 1);
+        return OffsetChecks.of(Pipeline.of(Map.of("slot.name", slot)), context).position(1);
     }
 
     private static SlotContext context(@Nullable String slot, @Nullable String offset, String end) {

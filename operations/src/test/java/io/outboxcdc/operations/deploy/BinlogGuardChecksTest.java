@@ -5,16 +5,18 @@ import com.fasterxml.jackson.databind.node.JsonNodeFactory;
 import io.outboxcdc.pipeline.Problem;
 import io.outboxcdc.pipeline.check.Checks;
 import io.outboxcdc.pipeline.check.Facts;
+import io.outboxcdc.pipeline.check.Findings;
 import io.outboxcdc.pipeline.model.Pipeline;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
+import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-class BinlogGuardReviewTest {
+class BinlogGuardChecksTest {
 
     private static final String CONNECTOR = "io.debezium.connector.mysql.MySqlConnector";
 
@@ -46,8 +48,9 @@ class BinlogGuardReviewTest {
         for (String version : versions) {
             plugins.addObject().put("class", CONNECTOR).put("version", version);
         }
-        return BinlogGuardReview.adapt(Checks.run(pipeline, Facts.none("outbox")), pipeline.settings(), plugins)
-                .stream()
+        Findings out = new Findings(new ArrayList<>(Checks.run(pipeline, Facts.none("outbox"))), "worker");
+        new WorkerChecks(pipeline.settings().raw(), out).versions(plugins);
+        return out.all().stream()
                 .filter(found -> found.code().matches("converters|DEBEZIUM_VERSION"))
                 .toList();
     }

@@ -1,25 +1,23 @@
 package io.outboxcdc.operations.deploy;
 
-import io.outboxcdc.pipeline.Problem;
 import io.outboxcdc.pipeline.model.Pipeline;
 import org.junit.jupiter.api.Test;
 
-import java.util.ArrayList;
-import java.util.List;
 import java.util.Map;
 import java.util.Properties;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-class KafkaReviewTest {
+class SnapshotTest {
 
     @Test
     void anInvalidAddressIsReportedWithTheOtherProblems() throws Exception {
         Properties client = new Properties();
         client.setProperty("bootstrap.servers", "kafka");
 
-        List<Problem> findings = new ArrayList<>();
-        assertThat(KafkaReview.read(client, Pipeline.of(Map.of()), findings)).isEmpty();
-        assertThat(findings).singleElement().asString().contains("[KAFKA]", "Correct --bootstrap-servers");
+        assertThat(Snapshot.readKafka(client, Pipeline.of(Map.of())).problem())
+                .get()
+                .asString()
+                .contains("[KAFKA]", "Correct --bootstrap-servers");
     }
 }

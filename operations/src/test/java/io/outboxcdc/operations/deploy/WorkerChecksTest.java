@@ -1,6 +1,7 @@
 package io.outboxcdc.operations.deploy;
 
 import io.outboxcdc.pipeline.Problem;
+import io.outboxcdc.pipeline.check.Findings;
 import io.outboxcdc.pipeline.connect.ConfigCheck;
 import org.jspecify.annotations.Nullable;
 import org.junit.jupiter.api.Test;
@@ -14,13 +15,13 @@ import java.util.Set;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-class WorkerReviewTest {
+class WorkerChecksTest {
 
     private static final Set<String> KNOWN = Set.of("slot.name", "tasks.max", "transforms", "converters");
 
     @Test
     void anUnknownSettingIsReportedWithTheNearestName() {
-        assertThat(WorkerReview.problems(Map.of("slot.nmae", "x"), new ConfigCheck(KNOWN, Map.of())))
+        assertThat(problems(Map.of("slot.nmae", "x"), new ConfigCheck(KNOWN, Map.of())))
                 .singleElement()
                 .returns("slot.nmae", Problem::code)
                 .returns(true, Problem::blocksDeployment)
@@ -61,7 +62,7 @@ class WorkerReviewTest {
         };
         ConfigCheck check = new ConfigCheck(Set.of(type, group + "." + declared), Map.of());
 
-        List<Problem> findings = WorkerReview.problems(Map.of(type, plugin, group + "." + option, "x"), check);
+        List<Problem> findings = problems(Map.of(type, plugin, group + "." + option, "x"), check);
 
         assertThat(findings).extracting(Problem::level).isEqualTo(level == null ? List.of() : List.of(level));
         assertThat(findings)
@@ -73,11 +74,12 @@ class WorkerReviewTest {
     void aMisspeltNameIsMeantUnlessItIsAcceptedOrTheRightOneIsThereToo() {
         ConfigCheck check = new ConfigCheck(KNOWN, Map.of());
 
-        assertThat(WorkerReview.withCorrectedNames(Map.of("slot.nmae", "x"), check, Set.of()))
+        assertThat(new UndeclaredSettings(Map.of("slot.nmae", "x"), check).withCorrectedNames(Set.of()))
                 .containsEntry("slot.name", "x");
-        assertThat(WorkerReview.withCorrectedNames(Map.of("slot.nmae", "x", "slot.name", "y"), check, Set.of()))
+        assertThat(new UndeclaredSettings(Map.of("slot.nmae", "x", "slot.name", "y"), check)
+                        .withCorrectedNames(Set.of()))
                 .containsEntry("slot.name", "y");
-        assertThat(WorkerReview.withCorrectedNames(Map.of("slot.nmae", "x"), check, Set.of("slot.nmae")))
+        assertThat(new UndeclaredSettings(Map.of("slot.nmae", "x"), check).withCorrectedNames(Set.of("slot.nmae")))
                 .as("accepted, and so without effect")
                 .doesNotContainKey("slot.name");
     }
@@ -89,7 +91,7 @@ class WorkerReviewTest {
                 Set.of("database.hostname"),
                 Map.of("database.hostname", List.of("FATAL: password authentication failed for user \"cdc\"")));
 
-        assertThat(WorkerReview.problems(Map.of("database.hostname", "db"), check))
+        assertThat(problems(Map.of("database.hostname", "db"), check))
                 .singleElement()
                 .extracting(Problem::fix)
                 .asString()
@@ -101,7 +103,7 @@ class WorkerReviewTest {
         ConfigCheck check = new ConfigCheck(
                 Set.of("database.hostname"), Map.of("database.hostname", List.of("The server does not support SSL.")));
 
-        assertThat(WorkerReview.problems(Map.of("database.hostname", "db"), check))
+        assertThat(problems(Map.of("database.hostname", "db"), check))
                 .singleElement()
                 .extracting(Problem::fix)
                 .asString()
@@ -113,7 +115,7 @@ class WorkerReviewTest {
         String error = "Could not open SSL root certificate file /home/kafka/.postgresql/root.crt.";
         ConfigCheck check = new ConfigCheck(Set.of("database.hostname"), Map.of("database.hostname", List.of(error)));
 
-        assertThat(WorkerReview.problems(Map.of("database.hostname", "db"), check))
+        assertThat(problems(Map.of("database.hostname", "db"), check))
                 .singleElement()
                 .extracting(Problem::fix)
                 .asString()
@@ -129,7 +131,7 @@ class WorkerReviewTest {
             ConfigCheck check =
                     new ConfigCheck(Set.of("database.hostname"), Map.of("database.hostname", List.of(error)));
 
-            assertThat(WorkerReview.problems(Map.of("database.hostname", "db"), check))
+            assertThat(problems(Map.of("database.hostname", "db"), check))
                     .singleElement()
                     .extracting(Problem::fix)
                     .asString()
@@ -144,7 +146,7 @@ class WorkerReviewTest {
                 Set.of("database.hostname"),
                 Map.of("database.hostname", List.of("Invalid value resolved from the config provider")));
 
-        assertThat(WorkerReview.problems(Map.of("database.hostname", "${env:HOST}"), check))
+        assertThat(problems(Map.of("database.hostname", "${env:HOST}"), check))
                 .singleElement()
                 .extracting(Problem::fix)
                 .asString()
@@ -169,8 +171,7 @@ class WorkerReviewTest {
                 "money.type",
                 "x.Money");
 
-        assertThat(WorkerReview.problems(settings, new ConfigCheck(KNOWN, Map.of())))
-                .isEmpty();
+        assertThat(problems(settings, new ConfigCheck(KNOWN, Map.of()))).isEmpty();
     }
 
     @Test
@@ -179,11 +180,11 @@ class WorkerReviewTest {
         Map<String, String> shipped =
                 Map.of("event.converting.failure.handling.mode", "fail", "lsn.flush.mode", "connector");
 
-        assertThat(WorkerReview.problems(shipped, older))
+        assertThat(problems(shipped, older))
                 .singleElement()
                 .returns("lsn.flush.mode", Problem::code)
                 .returns(Problem.Level.WARNING, Problem::level);
-        assertThat(WorkerReview.problems(Map.of("lsn.flush.mode", "manual"), older))
+        assertThat(problems(Map.of("lsn.flush.mode", "manual"), older))
                 .singleElement()
                 .returns(Problem.Level.ERROR, Problem::level);
     }
@@ -196,9 +197,7 @@ class WorkerReviewTest {
                 Set.of("transforms.outbox.type"),
                 Map.of("transforms.outbox.type", List.of("Class x.Router not found")));
 
-        assertThat(WorkerReview.problems(settings, check))
-                .extracting(Problem::code)
-                .containsExactly("transforms.outbox.type");
+        assertThat(problems(settings, check)).extracting(Problem::code).containsExactly("transforms.outbox.type");
     }
 
     @Test
@@ -206,14 +205,48 @@ class WorkerReviewTest {
         Map<String, String> settings =
                 Map.of("table.whitelist", "x", "transforms.outbox.type", "OutboxRouter", "transforms.outbox.old", "x");
 
-        assertThat(WorkerReview.problems(
-                        settings,
-                        new ConfigCheck(Set.of("transforms.outbox.type"), Map.of()),
-                        settings.keySet(),
-                        Optional.empty()))
+        assertThat(problems(settings, new ConfigCheck(Set.of("transforms.outbox.type"), Map.of()), settings.keySet()))
                 .hasSize(2)
                 .filteredOn(Problem::blocksDeployment)
                 .extracting(Problem::code)
                 .containsExactly("transforms.outbox.old");
+    }
+
+    @Test
+    void anUnresolvedPlaceholderIsNoWrongPassword() {
+        Map<String, String> settings =
+                Map.of("database.hostname", "db", "database.password", "${file:/secret:password}");
+        List<String> error = List.of("The worker did not resolve it.");
+        ConfigCheck check =
+                new ConfigCheck(settings.keySet(), Map.of("database.hostname", error, "database.password", error));
+
+        assertThat(problems(settings, check))
+                .singleElement()
+                .returns("database.password", Problem::code)
+                .extracting(Problem::fix)
+                .asString()
+                .contains("config provider");
+    }
+
+    @Test
+    void anUnknownLoginErrorIsQuotedWithoutAGuess() {
+        ConfigCheck check = new ConfigCheck(
+                Set.of("database.hostname"), Map.of("database.hostname", List.of("FATAL: the proxy says no")));
+
+        assertThat(problems(Map.of("database.hostname", "db"), check))
+                .singleElement()
+                .returns(List.of(), Problem::steps)
+                .asString()
+                .contains("FATAL: the proxy says no");
+    }
+
+    private static List<Problem> problems(Map<String, String> settings, ConfigCheck check) {
+        return problems(settings, check, Set.of());
+    }
+
+    private static List<Problem> problems(Map<String, String> settings, ConfigCheck check, Set<String> deployed) {
+        return Findings.of(
+                "worker",
+                out -> new WorkerChecks(settings, out).validation(check, deployed, new CheckSession(Optional.empty())));
     }
 }

@@ -3,6 +3,7 @@ package io.outboxcdc.operations.deploy;
 import com.fasterxml.jackson.databind.node.ArrayNode;
 import com.fasterxml.jackson.databind.node.JsonNodeFactory;
 import io.outboxcdc.pipeline.Problem;
+import io.outboxcdc.pipeline.check.Findings;
 import io.outboxcdc.pipeline.model.Pipeline;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
@@ -11,7 +12,7 @@ import java.util.Map;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-class WorkerVersionReviewTest {
+class WorkerVersionChecksTest {
 
     private static final String CONNECTOR = "io.debezium.connector.postgresql.PostgresConnector";
 
@@ -35,9 +36,16 @@ class WorkerVersionReviewTest {
         }
         Pipeline pipeline = Pipeline.of(Map.of("connector.class", CONNECTOR));
 
-        assertThat(WorkerVersionReview.finding(pipeline.settings(), plugins)
-                        .map(Problem::code)
-                        .orElse(null))
+        assertThat(
+                        Findings.of(
+                                        "worker",
+                                        out -> new WorkerChecks(
+                                                        pipeline.settings().raw(), out)
+                                                .versions(plugins))
+                                .stream()
+                                .findFirst()
+                                .map(Problem::code)
+                                .orElse(null))
                 .isEqualTo(code);
     }
 }

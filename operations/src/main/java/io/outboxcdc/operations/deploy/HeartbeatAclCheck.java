@@ -21,7 +21,7 @@ import java.util.regex.Pattern;
  * Refuses a connector that may not write its heartbeats, because the first one would stop its task. Kafka tells a client only its
  * own privileges, so this needs {@code client} to have the connector's login.
  */
-record LoginReview(Properties client, Pipeline pipeline, Optional<Pipeline> deployed) {
+record HeartbeatAclCheck(Properties client, Pipeline pipeline, Optional<Pipeline> deployed) {
 
     private static final String JAAS = "sasl.jaas.config";
 
@@ -32,13 +32,13 @@ record LoginReview(Properties client, Pipeline pipeline, Optional<Pipeline> depl
         Optional<String> topic = heartbeats(pipeline).filter(name -> !name.contains("*"));
         ConnectorSettings producer = pipeline.settings().under("producer.override.");
         Optional<String> login = user(String.valueOf(client.get(JAAS)));
-        boolean named = login.isPresent() && login.equals(producer.text(JAAS).flatMap(LoginReview::user));
+        boolean named = login.isPresent() && login.equals(producer.text(JAAS).flatMap(HeartbeatAclCheck::user));
         // Connect does not reveal the worker's login. One that may write the connector's events is taken for it, unless
         // the
         // connector already sends these heartbeats.
         boolean ofWorker = producer.text(JAAS).isEmpty()
                 && deployed.isPresent()
-                && !deployed.flatMap(LoginReview::heartbeats).equals(topic);
+                && !deployed.flatMap(HeartbeatAclCheck::heartbeats).equals(topic);
         if (topic.isEmpty()
                 || !(named || ofWorker)
                 || producer.text("bootstrap.servers").isPresent()) {

@@ -4,6 +4,7 @@ import com.fasterxml.jackson.databind.node.ArrayNode;
 import com.fasterxml.jackson.databind.node.JsonNodeFactory;
 import com.fasterxml.jackson.databind.node.ObjectNode;
 import io.outboxcdc.pipeline.Problem;
+import io.outboxcdc.pipeline.check.Findings;
 import io.outboxcdc.pipeline.model.Pipeline;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -16,7 +17,7 @@ import java.util.Map;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-class ClassSwitchReviewTest {
+class ClassSwitchChecksTest {
     private static final String STOCK = "io.debezium.connector.postgresql.PostgresConnector";
     private static final String OURS = "io.outboxcdc.router.OutboxConnector";
 
@@ -73,7 +74,9 @@ class ClassSwitchReviewTest {
         ArrayNode plugins = JsonNodeFactory.instance.arrayNode();
         plugins.addObject().put("class", STOCK).put("version", version);
         settings.put("connector.class", next);
-        return new ClassSwitchReview(Pipeline.of(Map.of("connector.class", running)), Pipeline.of(settings))
-                .findings(plugins, () -> offsets);
+        Pipeline deployed = Pipeline.of(Map.of("connector.class", running));
+        return Findings.of(
+                "",
+                out -> new UpdateChecks(deployed, Pipeline.of(settings), out).connectorClass(plugins, () -> offsets));
     }
 }
