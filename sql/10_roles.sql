@@ -48,7 +48,7 @@ DECLARE
     polling constant boolean := lower(coalesce(nullif(current_setting('outbox.polling', true), ''), 'off')) = 'on'
         OR EXISTS (SELECT FROM pg_attribute JOIN pg_class c ON c.oid = attrelid JOIN pg_namespace n ON n.oid = relnamespace
             WHERE (nspname, relname, attname) = ('public', 'outbox', 'published_at') AND NOT atthasdef
-              AND EXISTS (SELECT FROM pg_class WHERE (relnamespace, relname) = (n.oid, 'outbox_shard')));
+              AND EXISTS (SELECT FROM pg_class WHERE relname = 'outbox_shard' AND relnamespace IN (n.oid, to_regnamespace('outbox_cdc'))));
     slot constant text := coalesce(nullif(current_setting('outbox.slot_name', true), ''), 'outbox');
     needs_slot constant boolean := replication = 'on' AND NOT polling
         AND NOT EXISTS (SELECT FROM pg_replication_slots WHERE regexp_replace(slot_name, '_[0-9]+_of_[0-9]+$', '') = slot);
@@ -101,7 +101,8 @@ BEGIN
     for_later_scripts := ARRAY(SELECT command FROM (VALUES
         ('CREATE ROLE outbox_relay LOGIN;', polling AND NOT may_create_roles AND to_regrole('outbox_relay') IS NULL),
         (format('GRANT CREATE, CONNECT ON DATABASE %I TO %I WITH GRANT OPTION;', current_database(), current_user),
-            (needs_slot OR target_schema IS NULL) AND NOT has_database_privilege(current_database(), 'CREATE')),
+            (needs_slot OR target_schema IS NULL OR to_regnamespace('outbox_cdc') IS NULL)
+                AND NOT has_database_privilege(current_database(), 'CREATE')),
         (format('GRANT USAGE, CREATE ON SCHEMA public TO %I WITH GRANT OPTION;', current_user),
             NOT has_schema_privilege(target_schema, 'CREATE WITH GRANT OPTION')
                 AND NOT has_schema_privilege(coalesce(to_regrole('outbox_owner'), 0), target_schema, 'CREATE')),

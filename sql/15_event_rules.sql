@@ -3,8 +3,9 @@
 -- These rules reject, at write time, events that the router could only send to the dead-letter topic, so the application
 -- gets an error that explains the fix. 20_outbox.sql installs them as the outbox's check constraint.
 --
--- Because this script is the first to create objects, it also prepares the schema and creates outbox_schema_version,
--- where the scripts record their version and settings.
+-- Because this script is the first to create objects, it also creates the schema for everything but the outbox itself, and
+-- outbox_schema_version, where the scripts record their version and settings. It moves the objects of releases before 0.13.0
+-- into that schema, in one step.
 --
 -- Settings: none; the limits are arguments.
 
@@ -14,49 +15,157 @@ DO $$ BEGIN PERFORM set_config('search_path', 'pg_catalog, pg_temp', current_set
 
 DO $schema$
 DECLARE
-    other_owner name;
-    taken text;
+    other_owner constant name := (SELECT min(rolname) FROM pg_proc f JOIN pg_roles r ON r.oid = proowner
+        WHERE proname = 'outbox_event_is_legal' AND pronamespace IN (to_regnamespace('public'), to_regnamespace('outbox_cdc'))
+          AND rolname ~ 'outbox[_]owner$' AND rolname <> 'outbox_owner');
+    home regnamespace := to_regnamespace('outbox_cdc');
+    home_owner regrole;
+    table_owner regrole;
+    -- Each table of an earlier release is recognized by one column, because an application's table may have its name.
+    tables constant text[] := '{{schema_version, given}, {slot, registered_lsn}, {slot_log, to_lsn}, {server_offset, offset_val},
+        {upkeep, only_row}, {retention_mark, only_row}, {partition, sealed_lsn}, {kept_row, kept_at}, {kept_copy, columns},
+        {large_row, row_xmin}, {letter_scan, next_offset}, {held, hold_key}, {hold_schema, schema_id}, {hold_reader, first_step},
+        {hold_decision, new_event_id}, {waiting, releasing}, {audit_state, routed_xid}, {audit_mark, before_xid},
+        {audit_event, found_at}, {shard, leased_until}, {relay, alive_until}, {relay_topic, lost_at},
+        {dead_letter, letter_fingerprint}, {origin, first_xact}, {recovery, list_id}, {recovery_page, list_id}, {recovery_stop, slot_name}}';
+    routines constant text[] := '{adopt, refuse, event_is_legal, read_settings, installed_settings, record_script, lock,
+        publication_changed, upkeep_begins, try_read, look_at_slots, keep_events, keep_rows, keep_only_copy, release_rows, letter_limit,
+        audits, kept_query, kept_reason, note_large_rows, lacks_events, audited, slots_behind, look_at_columns, altered_rows, delete_old,
+        make_partitions, close_partition, show_partition, detach_partition, reduce_partition, drop_partitions, note_kept, maintain,
+        replay_count, shard_of, wake_relays, number_at_commit, recovery_open, recovery_rows, recovery_end}';
+    -- The qualified name of such an object in a routine's source, with or without quotes.
+    reference constant text := format('(?<![\w"])("?)%s\1[.]("?)(%s_(?:%s))\2(?![\w"])', 'public', 'outbox',
+        array_to_string(ARRAY(SELECT unnest(tables[:][1:1])) || routines, '|'));
+    old_tables regclass[];
+    old_routines oid[];
+    reader text;
+    statement text;
+    callers constant text[] := ARRAY[current_setting('lock_timeout'), current_setting('check_function_bodies')];
 BEGIN
-    IF NOT EXISTS (SELECT FROM pg_namespace WHERE nspname = 'public') THEN
-        CREATE SCHEMA public;
-    END IF;
-    SELECT rolname INTO other_owner FROM pg_class JOIN pg_roles r ON r.oid = relowner
-    WHERE relnamespace = 'public'::regnamespace AND relname = 'outbox_slot'
-      AND rolname ~ 'outbox[_]owner$' AND rolname <> 'outbox_owner';
-    IF FOUND THEN
+    IF other_owner IS NOT NULL THEN
         RAISE EXCEPTION 'table public.outbox belongs to another pipeline, owned by %', other_owner
             USING ERRCODE = 'duplicate_table',
                 HINT = 'To continue that pipeline, run outboxctl schema apply with its --name, or without --name if you chose none. For a second one, pass another --table.';
     END IF;
-    -- An application's table may have the name of an internal one. Each of ours is recognized by one column.
-    SELECT string_agg(name, ', ') INTO taken FROM (VALUES
-        ('public.outbox_slot', 'registered_lsn'), ('public.outbox_slot_log', 'to_lsn'),
-        ('public.outbox_upkeep', 'only_row'), ('public.outbox_retention_mark', 'only_row'),
-        ('public.outbox_partition', 'sealed_lsn'), ('public.outbox_shard', 'leased_until'),
-        ('public.outbox_relay', 'alive_until'), ('public.outbox_kept_row', 'kept_at'),
-        ('public.outbox_relay_topic', 'lost_at'), ('public.outbox_kept_copy', 'columns'),
-        ('public.outbox_schema_version', 'given'), ('public.outbox_audit_state', 'routed_xid'),
-        ('public.outbox_audit_mark', 'before_xid'), ('public.outbox_audit_event', 'found_at'),
-        ('public.outbox_large_row', 'row_xmin'), ('public.outbox_letter_scan', 'next_offset'),
-        ('public.outbox_presence', 'instance')) AS internal (name, marker)
-    WHERE to_regclass(name) IS NOT NULL
-      AND NOT EXISTS (SELECT FROM pg_attribute WHERE attrelid = to_regclass(name) AND attname = marker);
-    IF taken IS NOT NULL THEN
-        RAISE EXCEPTION 'the outbox needs table names that are already in use: %', taken
-            USING ERRCODE = 'duplicate_table', HINT = 'Run outboxctl schema apply with another --table.';
+    IF to_regnamespace('public') IS NULL THEN
+        CREATE SCHEMA public;
     END IF;
-    -- The owner needs CREATE to be given objects, and later to create partitions.
+    -- The owner needs CREATE to be given the outbox, and later to create partitions.
     IF NOT (has_schema_privilege('outbox_owner', 'public', 'USAGE')
             AND has_schema_privilege('outbox_owner', 'public', 'CREATE')) THEN
         GRANT USAGE, CREATE ON SCHEMA public TO outbox_owner;
     END IF;
+
+    IF home IS NULL THEN
+        CREATE SCHEMA outbox_cdc;
+        home := to_regnamespace('outbox_cdc');
+    END IF;
+    home_owner := (SELECT nspowner FROM pg_namespace WHERE oid = home);
+    IF home_owner <> 'outbox_owner'::regrole THEN
+        IF pg_get_userbyid(home_owner) <> current_user
+                OR EXISTS (SELECT FROM pg_class WHERE relnamespace = home AND NOT starts_with(relname, 'outbox_'))
+                OR EXISTS (SELECT FROM pg_proc WHERE pronamespace = home AND NOT starts_with(proname, 'outbox_')) THEN
+            RAISE EXCEPTION 'the outbox needs schema % for itself, but it is in use by %', home, home_owner
+                USING ERRCODE = 'duplicate_schema',
+                      HINT = format('Rename that schema, or choose another --table. If it is meant for the outbox, and every role may '
+                          'look up its objects, run: ALTER SCHEMA %s OWNER TO outbox_owner;', home);
+        END IF;
+        ALTER SCHEMA outbox_cdc OWNER TO outbox_owner;
+    END IF;
+    -- Every writer runs the outbox's check and triggers. The tables and the other routines have privileges of their own.
+    IF NOT has_schema_privilege(0, home, 'USAGE') THEN
+        GRANT USAGE ON SCHEMA outbox_cdc TO PUBLIC;
+    END IF;
+
+    old_tables := ARRAY(
+        SELECT c.oid FROM generate_subscripts(tables, 1) AS i
+        JOIN pg_class c ON relnamespace = 'public'::regnamespace AND relname = ('outbox_' || tables[i][1])::name AND relkind IN ('r', 'v')
+        JOIN pg_attribute ON attrelid = c.oid AND attname = tables[i][2]);
+    old_routines := ARRAY(
+        SELECT oid FROM unnest(routines) AS suffix
+        JOIN pg_proc ON pronamespace = 'public'::regnamespace AND proname = ('outbox_' || suffix)::name
+        WHERE proowner = 'outbox_owner'::regrole OR proowner IN (SELECT relowner FROM pg_class WHERE oid = ANY (old_tables)));
+    -- Our programs take this procedure as the sign that the objects are in this schema.
+    IF to_regproc('outbox_cdc.outbox_adopt') IS NOT NULL THEN
+        IF to_regproc(format('public.%I', 'outbox_event_is_legal')) = ANY (old_routines) THEN
+            RAISE EXCEPTION 'scripts before 0.13.0 have installed the supporting objects of public.outbox a second time, beside it'
+                USING ERRCODE = 'duplicate_object',
+                      HINT = format('Stop the programs of that release, and check that its tables hold no events. Then run: %s',
+                          (SELECT string_agg(format('DROP %s IF EXISTS %s CASCADE;', kind, name), ' ') FROM (
+                              SELECT 'TABLE', oid::regclass::text FROM pg_class WHERE oid = ANY (old_tables) AND relkind = 'r'
+                              UNION ALL SELECT 'ROUTINE', id::regprocedure::text FROM unnest(old_routines) AS id) AS second (kind, name)));
+        END IF;
+        RETURN;
+    END IF;
+    -- Beside a table of your own, the repairs create their tables as its owner.
+    table_owner := (SELECT relowner FROM pg_class WHERE relnamespace = 'public'::regnamespace AND relname = 'outbox');
+    IF NOT has_schema_privilege(table_owner, home, 'CREATE') THEN
+        EXECUTE format('GRANT CREATE ON SCHEMA %s TO %s', home, table_owner);
+    END IF;
+    -- A backup role that may read the application's new tables must be able to read these too.
+    FOR statement IN
+        SELECT format('ALTER DEFAULT PRIVILEGES FOR ROLE %s IN SCHEMA %s GRANT SELECT ON %s TO %s', defaclrole::regrole, home,
+            CASE defaclobjtype WHEN 'r' THEN 'TABLES' ELSE 'SEQUENCES' END, grantee::regrole)
+        FROM pg_default_acl, aclexplode(defaclacl)
+        WHERE defaclnamespace = 'public'::regnamespace AND pg_has_role(defaclrole, 'USAGE') AND grantee <> 0
+        GROUP BY defaclrole, defaclobjtype, grantee HAVING bool_and(privilege_type = 'SELECT')
+    LOOP
+        EXECUTE statement;
+    END LOOP;
+    IF old_tables = '{}' AND old_routines = '{}' THEN
+        RETURN;
+    END IF;
+
+    -- A plugin before 0.13.0 would not find its held events, and Debezium Server has the name of its offset table in its settings.
+    IF to_regclass(format('public.%I', 'outbox_slot')) = ANY (old_tables) THEN
+        EXECUTE format($$SELECT min(slot_name) FROM public.%I r JOIN pg_replication_slots USING (slot_name), to_jsonb(r) AS j
+            WHERE active AND ($1 OR j #>> '{receipt,lsn}' = j ->> 'delivered_lsn' AND j #> '{receipt,follows_tables}' IS NULL)$$, 'outbox_slot')
+        INTO reader USING to_regclass(format('public.%I', 'outbox_server_offset')) = ANY (old_tables);
+    END IF;
+    IF reader IS NOT NULL THEN
+        RAISE EXCEPTION 'slot % is read by a plugin before 0.13.0 or by Debezium Server, which would not find their tables in schema %',
+                reader, home
+            USING ERRCODE = 'object_in_use',
+                  HINT = 'Upgrade the plugin on every worker first, or stop that reader. See docs/how-to/upgrade.md#from-0120.';
+    END IF;
+
+    -- Wait only briefly for each lock, because the connector and the relay queue behind the ones already taken.
+    PERFORM set_config('lock_timeout', '50ms', true), set_config('check_function_bodies', 'off', true);
+    FOR attempt IN 1..20 LOOP
+        BEGIN
+            FOR statement IN
+                SELECT format('ALTER TABLE %s SET SCHEMA %s', name, home) FROM unnest(old_tables) AS name
+                -- A write must not run the relay's trigger between a routine's move and the change of its callers.
+                UNION ALL SELECT 'LOCK TABLE public.outbox' FROM pg_trigger WHERE tgfoid = ANY (old_routines)
+                UNION ALL SELECT format('ALTER ROUTINE %s SET SCHEMA %s', id::regprocedure, home) FROM unnest(old_routines) AS id
+            LOOP
+                EXECUTE statement;
+            END LOOP;
+            EXIT;
+        EXCEPTION WHEN lock_not_available THEN
+            IF attempt = 20 THEN
+                RAISE EXCEPTION 'could not lock the supporting tables of public.outbox to move them to schema %', home
+                    USING ERRCODE = 'lock_not_available', HINT = 'End the long transactions, such as a dump, and apply this script again.';
+            END IF;
+            PERFORM pg_sleep(0.05 * attempt);
+        END;
+    END LOOP;
+    -- The routines must keep working until a later script replaces them, and no script replaces those of a recovery list.
+    FOR statement IN
+        SELECT regexp_replace(pg_get_functiondef(oid), reference, format('%s."\3"', home), 'g') FROM pg_proc
+        WHERE oid = ANY (old_routines) OR oid = to_regprocedure('public.outbox_emit(text, text, text, jsonb, jsonb, uuid)')
+    LOOP
+        EXECUTE statement;
+    END LOOP;
+    PERFORM set_config('lock_timeout', callers[1], true), set_config('check_function_bodies', callers[2], true);
+    RAISE NOTICE 'moved the supporting tables and routines of public.outbox to schema %', home;
 END
 $schema$;
 
 -- Transfers internal tables and routines to the owner role, and revokes what ALTER DEFAULT PRIVILEGES granted on them. A
--- role that only gets SELECT keeps it, because pg_dump by a backup role fails on a single unreadable table. Grants to other
--- roles stay. Each script decides whether PUBLIC may execute its routines.
-CREATE OR REPLACE PROCEDURE public.outbox_adopt(tables text[], routines text[])
+-- role that only gets SELECT keeps it if it may use the application's schema, because pg_dump by a backup role fails on a single
+-- unreadable table. Grants to other roles stay. Each script decides whether PUBLIC may execute its routines.
+CREATE OR REPLACE PROCEDURE outbox_cdc.outbox_adopt(tables text[], routines text[])
 LANGUAGE plpgsql SET search_path = pg_catalog, pg_temp AS $adopt$
 DECLARE
     item record;
@@ -81,7 +190,7 @@ BEGIN
           AND pg_get_userbyid(grantee) NOT IN ('outbox_owner', 'outbox_cdc', 'outbox_monitor', 'outbox_relay')
           AND grantee IN (SELECT d.grantee FROM pg_default_acl, aclexplode(defaclacl) d
               WHERE defaclobjtype::text = item.kind AND defaclnamespace IN (0, 'public'::regnamespace)
-                AND d.grantee <> defaclrole AND d.privilege_type <> 'SELECT');
+                AND d.grantee <> defaclrole AND (d.privilege_type <> 'SELECT' OR NOT has_schema_privilege(d.grantee, 'public', 'USAGE')));
         IF revoked IS NOT NULL THEN
             EXECUTE format('REVOKE ALL ON %s FROM %s CASCADE', item.name, revoked);
             RAISE NOTICE 'revoked default privileges on % from %', item.name, revoked;
@@ -89,10 +198,10 @@ BEGIN
     END LOOP;
 END
 $adopt$;
-REVOKE ALL ON PROCEDURE public.outbox_adopt(text[], text[]) FROM PUBLIC;
+REVOKE ALL ON PROCEDURE outbox_cdc.outbox_adopt(text[], text[]) FROM PUBLIC;
 
 -- Raises the error for a rejected row. Payload and header values never appear in the message or the server log.
-CREATE OR REPLACE FUNCTION public.outbox_refuse(rule text, actual text) RETURNS boolean
+CREATE OR REPLACE FUNCTION outbox_cdc.outbox_refuse(rule text, actual text) RETURNS boolean
 LANGUAGE plpgsql SET search_path = pg_catalog, pg_temp AS $refuse$
 DECLARE
     said record;
@@ -133,7 +242,7 @@ $refuse$;
 -- One function checks all rules, because every INSERT initializes each check constraint, which costs more than evaluating
 -- it. The function omits SET search_path, also for speed. Calls to polymorphic functions are therefore schema-qualified: a
 -- user's function with the same name and exact argument types would otherwise take precedence.
-CREATE OR REPLACE FUNCTION public.outbox_event_is_legal(aggregate_type text, aggregate_id text, event_type text,
+CREATE OR REPLACE FUNCTION outbox_cdc.outbox_event_is_legal(aggregate_type text, aggregate_id text, event_type text,
     payload anyelement, headers jsonb, max_type_length int, max_record_bytes int, null_payload boolean) RETURNS boolean
 LANGUAGE plpgsql STABLE AS $legal$
 DECLARE
@@ -161,34 +270,34 @@ BEGIN
         BEGIN
             PERFORM convert_to(pg_catalog.concat_ws(' ', aggregate_type, aggregate_id, event_type, payload, headers), 'UTF8');
         EXCEPTION WHEN character_not_in_repertoire OR untranslatable_character THEN
-            RETURN public.outbox_refuse('outbox_text_encoding', getdatabaseencoding()::text);
+            RETURN outbox_cdc.outbox_refuse('outbox_text_encoding', getdatabaseencoding()::text);
         END;
     END IF;
     -- A legal Kafka topic name. The collation keeps the ranges a-z and A-Z to ASCII.
     IF aggregate_type COLLATE "C" !~ '^[a-zA-Z0-9._-]+$' OR aggregate_type IN ('.', '..') THEN
-        RETURN public.outbox_refuse('outbox_aggregate_type_legal', aggregate_type);
+        RETURN outbox_cdc.outbox_refuse('outbox_aggregate_type_legal', aggregate_type);
     END IF;
     IF char_length(aggregate_type) > max_type_length THEN
-        RETURN public.outbox_refuse('outbox_aggregate_type_length', char_length(aggregate_type)::text);
+        RETURN outbox_cdc.outbox_refuse('outbox_aggregate_type_length', char_length(aggregate_type)::text);
     END IF;
     -- The whitespace characters of java.lang.String.isBlank, which the router uses for the same rule.
     IF aggregate_id COLLATE "C"
             !~ '[^\t-\r\u001c- \u1680\u2000-\u2006\u2008-\u200a\u2028\u2029\u205f\u3000]' THEN
-        RETURN public.outbox_refuse('outbox_aggregate_id_not_blank', NULL);
+        RETURN outbox_cdc.outbox_refuse('outbox_aggregate_id_not_blank', NULL);
     END IF;
     IF jsonb_typeof(headers) NOT IN ('object', 'null') THEN
-        RETURN public.outbox_refuse('outbox_headers_object', jsonb_typeof(headers));
+        RETURN outbox_cdc.outbox_refuse('outbox_headers_object', jsonb_typeof(headers));
     END IF;
     -- A stored event may have such a name, so a replay and the restore of a dump, which turns that setting off, are exempt.
     IF jsonb_typeof(headers) = 'object' AND NOT jsonb_exists(headers, 'outbox-replay')
             AND current_setting('check_function_bodies')::boolean THEN
         IF EXISTS (SELECT FROM jsonb_object_keys(headers) AS header
                 WHERE header COLLATE "C" ~* '^(id$|eventtype$|outbox[.]|__debezium[.])') THEN
-            RETURN public.outbox_refuse('outbox_headers_reserved', NULL);
+            RETURN outbox_cdc.outbox_refuse('outbox_headers_reserved', NULL);
         END IF;
     END IF;
     IF payload IS NULL AND NOT null_payload THEN
-        RETURN public.outbox_refuse('outbox_payload_not_null', NULL);
+        RETURN outbox_cdc.outbox_refuse('outbox_payload_not_null', NULL);
     END IF;
     -- Skip the conversion to text if the stored size is under 1/500 of the limit. Only JSON numbers with 10,000 or more
     -- digits expand by a larger factor. A compressed value, copied from another table, is always measured.
@@ -206,7 +315,7 @@ BEGIN
             bytes := bytes + coalesce(octet_length(payload::text), 0);
         END IF;
         IF bytes > max_record_bytes THEN
-            RETURN public.outbox_refuse('outbox_record_size', bytes::text);
+            RETURN outbox_cdc.outbox_refuse('outbox_record_size', bytes::text);
         END IF;
     END IF;
     RETURN true;
@@ -214,13 +323,13 @@ END
 $legal$;
 
 -- A check constraint runs with the privileges of the inserting role.
-GRANT EXECUTE ON FUNCTION public.outbox_refuse(text, text),
-    public.outbox_event_is_legal(text, text, text, anyelement, jsonb, int, int, boolean) TO PUBLIC;
+GRANT EXECUTE ON FUNCTION outbox_cdc.outbox_refuse(text, text),
+    outbox_cdc.outbox_event_is_legal(text, text, text, anyelement, jsonb, int, int, boolean) TO PUBLIC;
 
-CALL public.outbox_adopt('{}', ARRAY['public.outbox_adopt(text[], text[])', 'public.outbox_refuse(text, text)',
-    'public.outbox_event_is_legal(text, text, text, anyelement, jsonb, int, int, boolean)']);
+CALL outbox_cdc.outbox_adopt('{}', ARRAY['outbox_cdc.outbox_adopt(text[], text[])', 'outbox_cdc.outbox_refuse(text, text)',
+    'outbox_cdc.outbox_event_is_legal(text, text, text, anyelement, jsonb, int, int, boolean)']);
 
-CREATE TABLE IF NOT EXISTS public.outbox_schema_version (
+CREATE TABLE IF NOT EXISTS outbox_cdc.outbox_schema_version (
     script     text        PRIMARY KEY,
     version    text        NOT NULL,
     settings   jsonb       NOT NULL, -- the settings in effect after the script
@@ -228,16 +337,16 @@ CREATE TABLE IF NOT EXISTS public.outbox_schema_version (
     applied_at timestamptz NOT NULL DEFAULT clock_timestamp(),
     applied_by name        NOT NULL DEFAULT session_user
 );
-COMMENT ON TABLE public.outbox_schema_version IS 'The version and settings with which each script was last applied.';
+COMMENT ON TABLE outbox_cdc.outbox_schema_version IS 'The version and settings with which each script was last applied.';
 
 -- Completes the recorded settings from the catalog. The catalog takes precedence, because releases before 0.4.0 recorded
 -- nothing, and because operators also change slots and optional objects without the scripts.
 -- outboxctl schema runs the same query, which it finds by its dollar-quote tag.
-CREATE OR REPLACE FUNCTION public.outbox_read_settings(recorded jsonb, OUT settings jsonb)
+CREATE OR REPLACE FUNCTION outbox_cdc.outbox_read_settings(recorded jsonb, OUT settings jsonb)
 LANGUAGE plpgsql STABLE SET search_path = pg_catalog, pg_temp AS $read$
 BEGIN
     settings := recorded;
-    IF to_regclass('public.outbox_slot') IS NULL THEN
+    IF to_regclass('outbox_cdc.outbox_slot') IS NULL THEN
         RETURN;
     END IF;
     EXECUTE $settings$
@@ -259,7 +368,7 @@ BEGIN
             'message_prefix', (SELECT replace(replace(literal, repeat('''', 2), ''''), repeat(chr(92), 2), chr(92))
                 FROM substring(emit.prosrc FROM 'emit_message[(]true, E{0,1}''(.*)'', content[)]') AS literal),
             'max_message_bytes', substring(emit.prosrc FROM 'octet_length[(]content[)] > ([0-9]+)'),
-            'polling', CASE WHEN t.relkind = 'r' AND to_regclass('public.outbox_shard') IS NOT NULL
+            'polling', CASE WHEN t.relkind = 'r' AND to_regclass('outbox_cdc.outbox_shard') IS NOT NULL
                 AND EXISTS (SELECT FROM pg_attribute WHERE attrelid = t.oid AND attname = 'published_at') THEN 'on' ELSE 'off' END,
             'polling_notify', CASE WHEN EXISTS (SELECT FROM pg_trigger WHERE tgrelid = t.oid AND tgname = 'outbox_wake_relays') THEN 'on'
                 WHEN EXISTS (SELECT FROM aclexplode(t.relacl) WHERE grantee = to_regrole('outbox_relay')) THEN 'off' END))
@@ -271,7 +380,7 @@ BEGIN
         LEFT JOIN pg_proc emit ON emit.oid = to_regprocedure('public.outbox_emit(text, text, text, jsonb, jsonb, uuid)')
         -- Of several registered slots, prefer the one with the default name, then the oldest.
         LEFT JOIN LATERAL (
-            SELECT name, publication_name FROM public.outbox_slot, regexp_replace(slot_name, '_[0-9]+_of_[0-9]+$', '') AS name
+            SELECT name, publication_name FROM outbox_cdc.outbox_slot, regexp_replace(slot_name, '_[0-9]+_of_[0-9]+$', '') AS name
             ORDER BY name <> coalesce(defaults ->> 'slot_name', 'outbox'), registered_at, slot_name LIMIT 1) AS slot ON true
     $settings$ INTO settings USING recorded;
 END
@@ -279,33 +388,33 @@ $read$;
 
 -- The values that the later scripts use for omitted settings. Those scripts check that this function and outbox_record_script
 -- are available, because each can also be applied alone, to an older installation or by another role.
-CREATE OR REPLACE FUNCTION public.outbox_installed_settings() RETURNS jsonb
+CREATE OR REPLACE FUNCTION outbox_cdc.outbox_installed_settings() RETURNS jsonb
 LANGUAGE sql STABLE SET search_path = pg_catalog, pg_temp AS $installed$
-    SELECT public.outbox_read_settings(coalesce(
-            (SELECT settings FROM public.outbox_schema_version ORDER BY applied_at DESC LIMIT 1), '{}'))
+    SELECT outbox_cdc.outbox_read_settings(coalesce(
+            (SELECT settings FROM outbox_cdc.outbox_schema_version ORDER BY applied_at DESC LIMIT 1), '{}'))
         -- If publish_created_at was passed to this release's scripts, omitting it later resets it to off. To drop an outbox
         -- column, operators apply 30_publication.sql with it on, which removes the publication's column list, and afterwards
         -- without it, which restores the list.
-        - ARRAY(SELECT 'publish_created_at' FROM public.outbox_schema_version
+        - ARRAY(SELECT 'publish_created_at' FROM outbox_cdc.outbox_schema_version
             WHERE version = '0.13.0' AND given ->> 'publish_created_at' IS NOT NULL)
 $installed$;
 
-CREATE OR REPLACE PROCEDURE public.outbox_record_script(script text, version text, given jsonb DEFAULT '{}')
+CREATE OR REPLACE PROCEDURE outbox_cdc.outbox_record_script(script text, version text, given jsonb DEFAULT '{}')
 LANGUAGE sql SET search_path = pg_catalog, pg_temp AS $record$
-    INSERT INTO public.outbox_schema_version (script, version, settings, given)
-    SELECT $1, $2, public.outbox_read_settings(public.outbox_installed_settings() || passed), passed
+    INSERT INTO outbox_cdc.outbox_schema_version (script, version, settings, given)
+    SELECT $1, $2, outbox_cdc.outbox_read_settings(outbox_cdc.outbox_installed_settings() || passed), passed
     FROM (SELECT coalesce(jsonb_object_agg(key, value), '{}') AS passed FROM jsonb_each_text($3) WHERE value <> '') AS run
     ON CONFLICT (script) DO UPDATE SET version = excluded.version, settings = excluded.settings, given = excluded.given,
         applied_at = excluded.applied_at, applied_by = excluded.applied_by
 $record$;
 
-CALL public.outbox_adopt(ARRAY['public.outbox_schema_version'], ARRAY['public.outbox_read_settings(jsonb)',
-    'public.outbox_installed_settings()', 'public.outbox_record_script(text, text, jsonb)']);
-REVOKE ALL ON ROUTINE public.outbox_read_settings(jsonb), public.outbox_installed_settings(),
-    public.outbox_record_script(text, text, jsonb) FROM PUBLIC;
-GRANT EXECUTE ON FUNCTION public.outbox_read_settings(jsonb), public.outbox_installed_settings() TO outbox_cdc; -- 40_slot.sql may run as outbox_cdc
-GRANT SELECT ON public.outbox_schema_version TO outbox_cdc, outbox_monitor;
+CALL outbox_cdc.outbox_adopt(ARRAY['outbox_cdc.outbox_schema_version'], ARRAY['outbox_cdc.outbox_read_settings(jsonb)',
+    'outbox_cdc.outbox_installed_settings()', 'outbox_cdc.outbox_record_script(text, text, jsonb)']);
+REVOKE ALL ON ROUTINE outbox_cdc.outbox_read_settings(jsonb), outbox_cdc.outbox_installed_settings(),
+    outbox_cdc.outbox_record_script(text, text, jsonb) FROM PUBLIC;
+GRANT EXECUTE ON FUNCTION outbox_cdc.outbox_read_settings(jsonb), outbox_cdc.outbox_installed_settings() TO outbox_cdc; -- 40_slot.sql may run as outbox_cdc
+GRANT SELECT ON outbox_cdc.outbox_schema_version TO outbox_cdc, outbox_monitor;
 
-CALL public.outbox_record_script('15_event_rules.sql', '0.13.0');
+CALL outbox_cdc.outbox_record_script('15_event_rules.sql', '0.13.0');
 
 DO $$ BEGIN PERFORM set_config('search_path', current_setting('outbox_script.path'), current_setting('outbox_script.local') = 'on'); END $$;

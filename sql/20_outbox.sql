@@ -24,9 +24,9 @@ DO $$ BEGIN PERFORM set_config('search_path', 'pg_catalog, pg_temp', current_set
 -- An omitted setting keeps its installed value. See 15_event_rules.sql.
 DO $$ BEGIN
     PERFORM set_config('outbox_script.installed', '{}', false);
-    IF EXISTS (SELECT FROM pg_proc WHERE oid = to_regproc('public.outbox_installed_settings')
+    IF EXISTS (SELECT FROM pg_proc WHERE oid = to_regproc('outbox_cdc.outbox_installed_settings')
             AND proowner = to_regrole('outbox_owner') AND has_function_privilege(oid, 'EXECUTE')) THEN
-        PERFORM set_config('outbox_script.installed', public.outbox_installed_settings()::text, false);
+        PERFORM set_config('outbox_script.installed', outbox_cdc.outbox_installed_settings()::text, false);
     END IF;
 END $$;
 
@@ -72,10 +72,10 @@ BEGIN
         CREATE INDEX outbox_created_at ON public.outbox (created_at);
     END IF;
     -- Revoke default privileges now, before an application can depend on them.
-    CALL public.outbox_adopt(ARRAY['public.outbox'], '{}');
+    CALL outbox_cdc.outbox_adopt(ARRAY['public.outbox'], '{}');
     -- If the outbox was dropped and is being recreated, its maintenance settings still exist and must match.
-    IF to_regclass('public.outbox_upkeep') IS NOT NULL THEN
-        EXECUTE 'UPDATE public.outbox_upkeep SET partition_by = $1' USING nullif(partition_by, 'none');
+    IF to_regclass('outbox_cdc.outbox_upkeep') IS NOT NULL THEN
+        EXECUTE 'UPDATE outbox_cdc.outbox_upkeep SET partition_by = $1' USING nullif(partition_by, 'none');
     END IF;
 END
 $outbox$;
@@ -126,7 +126,7 @@ $shape$;
 -- Locks the outbox exclusively until the transaction ends. A plain ALTER TABLE would wait for every transaction that uses
 -- the table, including a long pg_dump, and block all writers meanwhile. This function waits 50 ms, lets writers proceed, and
 -- retries.
-CREATE OR REPLACE FUNCTION public.outbox_lock() RETURNS void
+CREATE OR REPLACE FUNCTION outbox_cdc.outbox_lock() RETURNS void
 LANGUAGE plpgsql SET search_path = pg_catalog, pg_temp SET lock_timeout = '50ms' AS $lock$
 DECLARE
     attempts constant int := 100;
@@ -145,7 +145,7 @@ BEGIN
                   'WHERE xact_start IS NOT NULL ORDER BY xact_start. Then apply this script again.';
 END
 $lock$;
-REVOKE ALL ON FUNCTION public.outbox_lock() FROM PUBLIC;
+REVOKE ALL ON FUNCTION outbox_cdc.outbox_lock() FROM PUBLIC;
 
 -- A table of the application keeps its owner, and lends outbox_owner what retention and repairs need. TRIGGER also tells our
 -- programs that the owner trusts that role's code, and so its supporting tables.
@@ -159,7 +159,7 @@ BEGIN
         RETURN;
     ELSIF transfers IS NOT NULL AND pg_get_userbyid(owner) = current_user THEN
         -- The installer is a member of the new owner, and so loses nothing.
-        PERFORM public.outbox_lock();
+        PERFORM outbox_cdc.outbox_lock();
         EXECUTE transfers;
         RETURN;
     ELSIF transfers IS NOT NULL THEN
@@ -206,7 +206,7 @@ BEGIN
         WHERE attrelid = 'public.outbox'::regclass AND NOT attnotnull
           AND attname IN ('aggregate_type', 'aggregate_id', 'created_at')
     LOOP
-        PERFORM public.outbox_lock();
+        PERFORM outbox_cdc.outbox_lock();
         EXECUTE format('ALTER TABLE public.outbox ALTER COLUMN %I SET NOT NULL', nullable.name);
     END LOOP;
 
@@ -215,10 +215,10 @@ BEGIN
     arguments := format('headers, %s, %s, %s)', 249 - length(prefix), max_setting,
         CASE lower(allow_null_setting) WHEN 'on' THEN 'true' ELSE 'false' END);
     IF existing IS NULL OR position(arguments IN existing) = 0 THEN
-        PERFORM public.outbox_lock();
+        PERFORM outbox_cdc.outbox_lock();
         -- Keep the exemptions that 65_polling.sql has added.
         EXECUTE format('ALTER TABLE public.outbox %s ADD CONSTRAINT outbox_event_legal CHECK (%s(%s'
-            'public.outbox_event_is_legal(aggregate_type, aggregate_id, event_type, payload, %s)) %s',
+            'outbox_cdc.outbox_event_is_legal(aggregate_type, aggregate_id, event_type, payload, %s)) %s',
             CASE WHEN existing IS NOT NULL THEN 'DROP CONSTRAINT outbox_event_legal,' END,
             CASE WHEN position('pg_trigger_depth' IN existing) > 0 THEN 'current_user = ''outbox_owner'' AND pg_trigger_depth() > 0 OR ' END,
             CASE WHEN position('''outbox_relay''' IN existing) > 0 THEN 'current_user = ''outbox_relay'' OR ' END, arguments,
@@ -240,12 +240,12 @@ BEGIN
         RETURN;
     END IF;
     -- Random ids were the default until 0.12. In a later installation, they are the user's choice.
-    IF installed IS NOT NULL AND to_regclass('public.outbox_schema_version') IS NOT NULL THEN
-        IF EXISTS (SELECT FROM public.outbox_schema_version WHERE script = '20_outbox.sql' AND version !~ '^0[.]([0-9]|1[0-2])[.]') THEN
+    IF installed IS NOT NULL AND to_regclass('outbox_cdc.outbox_schema_version') IS NOT NULL THEN
+        IF EXISTS (SELECT FROM outbox_cdc.outbox_schema_version WHERE script = '20_outbox.sql' AND version !~ '^0[.]([0-9]|1[0-2])[.]') THEN
             RETURN;
         END IF;
     END IF;
-    PERFORM public.outbox_lock();
+    PERFORM outbox_cdc.outbox_lock();
     EXECUTE 'ALTER TABLE public.outbox ALTER COLUMN id SET DEFAULT ' || time_ordered;
     -- A migration to partitions may be in progress. Its swap step requires the same column defaults in both tables.
     IF to_regclass('public.outbox_next') IS NOT NULL THEN
@@ -274,7 +274,7 @@ BEGIN
             EXECUTE format('GRANT USAGE ON SCHEMA public TO %I', user_role);
         END IF;
         CONTINUE WHEN has_database_privilege(user_role, current_database(), 'CONNECT');
-        IF to_regclass('public.outbox_slot') IS NULL THEN
+        IF to_regclass('outbox_cdc.outbox_slot') IS NULL THEN
             EXECUTE format('GRANT CONNECT ON DATABASE %I TO %I', current_database(), user_role);
         ELSE
             RAISE WARNING 'role % cannot connect. If that is unintended, run: GRANT CONNECT ON DATABASE % TO %',
@@ -285,13 +285,13 @@ END
 $access$;
 
 -- Slots that must not miss an event. A partition is dropped only when each of them has confirmed past it.
-CREATE TABLE IF NOT EXISTS public.outbox_slot (
+CREATE TABLE IF NOT EXISTS outbox_cdc.outbox_slot (
     slot_name        name        PRIMARY KEY,
     publication_name name        NOT NULL,
     registered_lsn   pg_lsn      NOT NULL,
     registered_at    timestamptz NOT NULL DEFAULT now()
 );
-ALTER TABLE public.outbox_slot ADD COLUMN IF NOT EXISTS owes_events boolean NOT NULL DEFAULT false,
+ALTER TABLE outbox_cdc.outbox_slot ADD COLUMN IF NOT EXISTS owes_events boolean NOT NULL DEFAULT false,
     ADD COLUMN IF NOT EXISTS counted_since text,
     ADD COLUMN IF NOT EXISTS transactions bigint,
     ADD COLUMN IF NOT EXISTS unread_lsn pg_lsn,
@@ -307,12 +307,12 @@ ALTER TABLE public.outbox_slot ADD COLUMN IF NOT EXISTS owes_events boolean NOT 
 
 DO $compared$
 BEGIN
-    IF EXISTS (SELECT FROM pg_attribute WHERE attrelid = 'public.outbox_slot'::regclass AND attname = 'compared_xid') THEN
+    IF EXISTS (SELECT FROM pg_attribute WHERE attrelid = 'outbox_cdc.outbox_slot'::regclass AND attname = 'compared_xid') THEN
         RETURN;
     END IF;
-    ALTER TABLE public.outbox_slot ADD COLUMN compared_xid bigint NOT NULL DEFAULT pg_current_xact_id()::text::bigint;
+    ALTER TABLE outbox_cdc.outbox_slot ADD COLUMN compared_xid bigint NOT NULL DEFAULT pg_current_xact_id()::text::bigint;
     -- Before 0.12.0, maintenance recorded the publication's OIDs instead. A change since its last run must not be forgotten.
-    UPDATE public.outbox_slot r SET compared_xid = 0 FROM pg_publication p
+    UPDATE outbox_cdc.outbox_slot r SET compared_xid = 0 FROM pg_publication p
     WHERE p.pubname = r.publication_name AND (p.oid <> r.publication_oid OR r.outbox_oid = to_regclass('public.outbox')
         AND NOT EXISTS (SELECT FROM pg_publication_rel WHERE oid = r.membership_oid) AND r.membership_oid IS NOT NULL);
 END
@@ -320,7 +320,7 @@ $compared$;
 
 -- Whether the publication may have omitted rows of this transaction or a later one. It has if it omits the outbox now. Otherwise
 -- any change counts, because the catalogs show only when they last changed, and not what they said before.
-CREATE OR REPLACE FUNCTION public.outbox_publication_changed(publication name, since_xid bigint) RETURNS boolean
+CREATE OR REPLACE FUNCTION outbox_cdc.outbox_publication_changed(publication name, since_xid bigint) RETURNS boolean
 LANGUAGE sql STABLE SET search_path = pg_catalog, pg_temp AS $changed$
     WITH RECURSIVE relation AS (
         SELECT to_regclass('public.outbox')::oid AS relid
@@ -347,7 +347,7 @@ LANGUAGE sql STABLE SET search_path = pg_catalog, pg_temp AS $changed$
 $changed$;
 
 -- Audit log of outboxctl slot. Each row is written before its operation runs.
-CREATE TABLE IF NOT EXISTS public.outbox_slot_log (
+CREATE TABLE IF NOT EXISTS outbox_cdc.outbox_slot_log (
     logged_at   timestamptz NOT NULL DEFAULT clock_timestamp(),
     logged_by   name        NOT NULL DEFAULT session_user,
     action      text        NOT NULL,
@@ -362,39 +362,39 @@ DECLARE
     found record;
 BEGIN
     FOR found IN
-        SELECT c.relname AS name, c.relowner::regrole::text AS owner
+        SELECT c.oid::regclass AS name, c.relowner::regrole::text AS owner
         FROM pg_class c
-        WHERE c.oid IN ('public.outbox_slot'::regclass, 'public.outbox_slot_log'::regclass)
+        WHERE c.oid IN ('outbox_cdc.outbox_slot'::regclass, 'outbox_cdc.outbox_slot_log'::regclass)
           AND c.relowner <> 'outbox_owner'::regrole
     LOOP
         IF found.owner <> quote_ident(current_user) THEN
-            RAISE EXCEPTION 'table public.% belongs to %, not to outbox_owner', found.name, found.owner
+            RAISE EXCEPTION 'table % belongs to %, not to outbox_owner', found.name, found.owner
                 USING ERRCODE = 'object_not_in_prerequisite_state',
-                      HINT = format('ALTER TABLE public.%I OWNER TO outbox_owner. Then apply this script again.', found.name);
+                      HINT = format('ALTER TABLE %s OWNER TO outbox_owner. Then apply this script again.', found.name);
         END IF;
     END LOOP;
 END
 $ownership$;
 
-CALL public.outbox_adopt(ARRAY['public.outbox_slot', 'public.outbox_slot_log'],
-    ARRAY['public.outbox_lock()', 'public.outbox_publication_changed(name, bigint)']);
-REVOKE ALL ON FUNCTION public.outbox_publication_changed(name, bigint) FROM PUBLIC;
+CALL outbox_cdc.outbox_adopt(ARRAY['outbox_cdc.outbox_slot', 'outbox_cdc.outbox_slot_log'],
+    ARRAY['outbox_cdc.outbox_lock()', 'outbox_cdc.outbox_publication_changed(name, bigint)']);
+REVOKE ALL ON FUNCTION outbox_cdc.outbox_publication_changed(name, bigint) FROM PUBLIC;
 
 -- The log has no primary key. Without a replica identity, a publication of all tables would make maintenance fail to prune it.
 DO $identity$
 BEGIN
-    IF EXISTS (SELECT FROM pg_class WHERE oid = 'public.outbox_slot_log'::regclass AND relreplident = 'd') THEN
-        ALTER TABLE public.outbox_slot_log REPLICA IDENTITY FULL;
+    IF EXISTS (SELECT FROM pg_class WHERE oid = 'outbox_cdc.outbox_slot_log'::regclass AND relreplident = 'd') THEN
+        ALTER TABLE outbox_cdc.outbox_slot_log REPLICA IDENTITY FULL;
     END IF;
 END
 $identity$;
 
 -- first_registered_at tells which rows predate the pipeline; registered_at cannot, because a slot recovery resets it. A slot that
 -- was recovered before this column existed gets -infinity, so that no row counts as older than the pipeline.
-ALTER TABLE public.outbox_slot ADD COLUMN IF NOT EXISTS first_registered_at timestamptz;
-ALTER TABLE public.outbox_slot ALTER first_registered_at SET DEFAULT now();
-UPDATE public.outbox_slot r SET first_registered_at = CASE WHEN EXISTS (
-        SELECT FROM public.outbox_slot_log l
+ALTER TABLE outbox_cdc.outbox_slot ADD COLUMN IF NOT EXISTS first_registered_at timestamptz;
+ALTER TABLE outbox_cdc.outbox_slot ALTER first_registered_at SET DEFAULT now();
+UPDATE outbox_cdc.outbox_slot r SET first_registered_at = CASE WHEN EXISTS (
+        SELECT FROM outbox_cdc.outbox_slot_log l
         WHERE l.slot_name = r.slot_name AND action IN ('recreate', 'replay') AND logged_at < registered_at)
     THEN '-infinity' ELSE registered_at END
 WHERE first_registered_at IS NULL;
@@ -416,42 +416,42 @@ END
 $grantees$;
 
 -- 40_slot.sql reads the registry and may be run as outbox_cdc.
-GRANT SELECT ON public.outbox_slot TO outbox_cdc, outbox_monitor;
-GRANT UPDATE (unread_lsn, delivered_lsn, delivered_at, receipt) ON public.outbox_slot TO outbox_cdc;
-GRANT UPDATE (compared_xid) ON public.outbox_slot TO outbox_monitor;
-GRANT SELECT ON public.outbox_slot_log TO outbox_monitor;
-GRANT INSERT, SELECT (logged_at, action, slot_name, to_lsn) ON public.outbox_slot_log TO outbox_cdc;
+GRANT SELECT ON outbox_cdc.outbox_slot TO outbox_cdc, outbox_monitor;
+GRANT UPDATE (unread_lsn, delivered_lsn, delivered_at, receipt) ON outbox_cdc.outbox_slot TO outbox_cdc;
+GRANT UPDATE (compared_xid) ON outbox_cdc.outbox_slot TO outbox_monitor;
+GRANT SELECT ON outbox_cdc.outbox_slot_log TO outbox_monitor;
+GRANT INSERT, SELECT (logged_at, action, slot_name, to_lsn) ON outbox_cdc.outbox_slot_log TO outbox_cdc;
 
 COMMENT ON TABLE public.outbox IS
     'Events to be published to Kafka: one row each, inserted in the same transaction as the business change.';
-COMMENT ON TABLE public.outbox_slot IS
+COMMENT ON TABLE outbox_cdc.outbox_slot IS
     'Replication slots that read the outbox. No partition is dropped before each of them has confirmed past it.';
-COMMENT ON COLUMN public.outbox_slot.owes_events IS
+COMMENT ON COLUMN outbox_cdc.outbox_slot.owes_events IS
     'true: the slot skipped or lost events, and a replay is pending. Retention is suspended until then.';
-COMMENT ON COLUMN public.outbox_slot.first_registered_at IS
+COMMENT ON COLUMN outbox_cdc.outbox_slot.first_registered_at IS
     'When the first slot of this pipeline was registered. A recovery treats every later row that Kafka lacks as a gap.';
-COMMENT ON COLUMN public.outbox_slot.transactions IS
+COMMENT ON COLUMN outbox_cdc.outbox_slot.transactions IS
     'Transactions decoded since counted_since, as of the last maintenance run. A decrease means a recreated slot.';
-COMMENT ON COLUMN public.outbox_slot.unread_lsn IS
+COMMENT ON COLUMN outbox_cdc.outbox_slot.unread_lsn IS
     'Position of the inactive slot at the last maintenance run. Movement without decoding means a manual advance.';
-COMMENT ON COLUMN public.outbox_slot.compared_xid IS
+COMMENT ON COLUMN outbox_cdc.outbox_slot.compared_xid IS
     'The publication omitted no row of an earlier transaction. After a later change, retention waits for a comparison with Kafka.';
-COMMENT ON COLUMN public.outbox_slot.delivered_lsn IS
+COMMENT ON COLUMN outbox_cdc.outbox_slot.delivered_lsn IS
     'How far the connector had delivered when it last started or stopped. Void unless delivered_at is after registered_at.';
-COMMENT ON COLUMN public.outbox_slot.listed_at IS
+COMMENT ON COLUMN outbox_cdc.outbox_slot.listed_at IS
     'Equals registered_at until the connector has published the events that a recovery listed. Retention waits until then.';
-COMMENT ON COLUMN public.outbox_slot.connector_settings IS
+COMMENT ON COLUMN outbox_cdc.outbox_slot.connector_settings IS
     'What the connector captures, without secrets. The monitor needs it to drop the slot while Kafka Connect is down.';
-COMMENT ON COLUMN public.outbox_slot.receipt IS
+COMMENT ON COLUMN outbox_cdc.outbox_slot.receipt IS
     'The connector and Kafka cluster that delivered_lsn applies to, and the offsets that Kafka acknowledged. '
     'The connector checks that Kafka still has them.';
-COMMENT ON TABLE public.outbox_slot_log IS 'Audit log of outboxctl slot operations.';
+COMMENT ON TABLE outbox_cdc.outbox_slot_log IS 'Audit log of outboxctl slot operations.';
 
 -- Record the version last, so that an interrupted script does not count as applied.
 DO $$ BEGIN
-    IF EXISTS (SELECT FROM pg_proc WHERE oid = to_regproc('public.outbox_record_script')
+    IF EXISTS (SELECT FROM pg_proc WHERE oid = to_regproc('outbox_cdc.outbox_record_script')
             AND proowner = to_regrole('outbox_owner') AND has_function_privilege(oid, 'EXECUTE')) THEN
-        CALL public.outbox_record_script('20_outbox.sql', '0.13.0', jsonb_build_object(
+        CALL outbox_cdc.outbox_record_script('20_outbox.sql', '0.13.0', jsonb_build_object(
             'topic_prefix', current_setting('outbox.topic_prefix', true)));
     END IF;
 END $$;

@@ -30,7 +30,7 @@
 DO $$ BEGIN PERFORM set_config('outbox_script.path', current_setting('search_path'), false), set_config('outbox_script.local', 'on', true); END $$;
 DO $$ BEGIN PERFORM set_config('search_path', 'pg_catalog, pg_temp', current_setting('outbox_script.local') = 'on'); END $$;
 
-CREATE TABLE IF NOT EXISTS public.outbox_upkeep (
+CREATE TABLE IF NOT EXISTS outbox_cdc.outbox_upkeep (
     only_row        boolean  PRIMARY KEY DEFAULT true CHECK (only_row),
     partition_by    text     CHECK (partition_by IN ('day', 'hour')),
     make_ahead      interval NOT NULL DEFAULT '7 days' CHECK (make_ahead >= interval '1 hour'),
@@ -42,11 +42,11 @@ CREATE TABLE IF NOT EXISTS public.outbox_upkeep (
 
 DO $upgrade$
 BEGIN
-    IF NOT EXISTS (SELECT FROM pg_attribute WHERE attrelid = 'public.outbox_upkeep'::regclass AND attname = 'audit_rows') THEN
-        ALTER TABLE public.outbox_upkeep ADD COLUMN audit_rows int NOT NULL DEFAULT 2000 CHECK (audit_rows >= 1);
+    IF NOT EXISTS (SELECT FROM pg_attribute WHERE attrelid = 'outbox_cdc.outbox_upkeep'::regclass AND attname = 'audit_rows') THEN
+        ALTER TABLE outbox_cdc.outbox_upkeep ADD COLUMN audit_rows int NOT NULL DEFAULT 2000 CHECK (audit_rows >= 1);
     END IF;
-    IF NOT EXISTS (SELECT FROM pg_attribute WHERE attrelid = 'public.outbox_upkeep'::regclass AND attname = 'large_row_bytes') THEN
-        ALTER TABLE public.outbox_upkeep ADD COLUMN large_row_bytes int DEFAULT 900000 CHECK (large_row_bytes >= 0);
+    IF NOT EXISTS (SELECT FROM pg_attribute WHERE attrelid = 'outbox_cdc.outbox_upkeep'::regclass AND attname = 'large_row_bytes') THEN
+        ALTER TABLE outbox_cdc.outbox_upkeep ADD COLUMN large_row_bytes int DEFAULT 900000 CHECK (large_row_bytes >= 0);
     END IF;
 END
 $upgrade$;
@@ -55,25 +55,25 @@ DO $audit$
 DECLARE
     is_audited boolean := false;
 BEGIN
-    IF EXISTS (SELECT FROM pg_attribute WHERE attrelid = 'public.outbox_upkeep'::regclass AND attname = 'require_audit') THEN
+    IF EXISTS (SELECT FROM pg_attribute WHERE attrelid = 'outbox_cdc.outbox_upkeep'::regclass AND attname = 'require_audit') THEN
         RETURN;
     END IF;
-    ALTER TABLE public.outbox_upkeep ADD COLUMN require_audit boolean NOT NULL DEFAULT true;
+    ALTER TABLE outbox_cdc.outbox_upkeep ADD COLUMN require_audit boolean NOT NULL DEFAULT true;
     -- Warn an existing pipeline whose retention this stops.
-    IF NOT EXISTS (SELECT FROM public.outbox_upkeep) OR NOT EXISTS (SELECT FROM public.outbox_slot) THEN
+    IF NOT EXISTS (SELECT FROM outbox_cdc.outbox_upkeep) OR NOT EXISTS (SELECT FROM outbox_cdc.outbox_slot) THEN
         RETURN;
-    ELSIF to_regproc('public.outbox_audited') IS NOT NULL THEN
-        is_audited := (SELECT before_xid IS NOT NULL FROM public.outbox_audited());
+    ELSIF to_regproc('outbox_cdc.outbox_audited') IS NOT NULL THEN
+        is_audited := (SELECT before_xid IS NOT NULL FROM outbox_cdc.outbox_audited());
     END IF;
     IF NOT is_audited THEN
         RAISE WARNING 'retention now deletes only rows that were compared with Kafka, and no audit does that for public.outbox. '
             'Run the monitor, or outboxctl maintain, with access to Connect and Kafka. To delete rows without that comparison: '
-            'UPDATE public.outbox_upkeep SET require_audit = false;';
+            'UPDATE outbox_cdc.outbox_upkeep SET require_audit = false;';
     END IF;
 END
 $audit$;
 
-CREATE TABLE IF NOT EXISTS public.outbox_retention_mark (
+CREATE TABLE IF NOT EXISTS outbox_cdc.outbox_retention_mark (
     only_row         boolean PRIMARY KEY DEFAULT true CHECK (only_row),
     confirmed_before bigint,
     pending_before   bigint,
@@ -82,8 +82,8 @@ CREATE TABLE IF NOT EXISTS public.outbox_retention_mark (
 
 DO $columns$
 BEGIN
-    IF NOT EXISTS (SELECT FROM pg_attribute WHERE attrelid = 'public.outbox_retention_mark'::regclass AND attname = 'column_versions') THEN
-        ALTER TABLE public.outbox_retention_mark
+    IF NOT EXISTS (SELECT FROM pg_attribute WHERE attrelid = 'outbox_cdc.outbox_retention_mark'::regclass AND attname = 'column_versions') THEN
+        ALTER TABLE outbox_cdc.outbox_retention_mark
             -- The state at the last call of outbox_look_at_columns. column_types is NULL after an upgrade from before 0.3.0.
             ADD IF NOT EXISTS column_types oid[], ADD column_versions text, ADD IF NOT EXISTS timeline text,
             -- A WAL position after the last column change. It is cleared when all slots have confirmed it.
@@ -94,21 +94,21 @@ BEGIN
 END
 $columns$;
 
-CREATE TABLE IF NOT EXISTS public.outbox_kept_row (
+CREATE TABLE IF NOT EXISTS outbox_cdc.outbox_kept_row (
     event_id text        PRIMARY KEY,
     kept_at  timestamptz NOT NULL DEFAULT clock_timestamp()
 );
 
 DO $kept$
 BEGIN
-    IF NOT EXISTS (SELECT FROM pg_attribute WHERE attrelid = 'public.outbox_kept_row'::regclass AND attname = 'kept_for') THEN
+    IF NOT EXISTS (SELECT FROM pg_attribute WHERE attrelid = 'outbox_cdc.outbox_kept_row'::regclass AND attname = 'kept_for') THEN
         -- The slots whose connectors need the row. An empty name stands for any other caller.
-        ALTER TABLE public.outbox_kept_row ADD COLUMN kept_for text[] NOT NULL DEFAULT '{""}';
+        ALTER TABLE outbox_cdc.outbox_kept_row ADD COLUMN kept_for text[] NOT NULL DEFAULT '{""}';
     END IF;
 END
 $kept$;
 
-CREATE TABLE IF NOT EXISTS public.outbox_kept_copy (
+CREATE TABLE IF NOT EXISTS outbox_cdc.outbox_kept_copy (
     event_id text PRIMARY KEY,
     columns  json NOT NULL -- each column's name, and its value as text
 );
@@ -116,22 +116,22 @@ CREATE TABLE IF NOT EXISTS public.outbox_kept_copy (
 -- A separate step, because dropping outbox_kept_row also drops the key.
 DO $copies$
 BEGIN
-    IF NOT EXISTS (SELECT FROM pg_constraint WHERE conrelid = 'public.outbox_kept_copy'::regclass AND contype = 'f') THEN
-        INSERT INTO public.outbox_kept_row (event_id) SELECT event_id FROM public.outbox_kept_copy ON CONFLICT DO NOTHING;
-        ALTER TABLE public.outbox_kept_copy ADD FOREIGN KEY (event_id) REFERENCES public.outbox_kept_row ON DELETE CASCADE;
+    IF NOT EXISTS (SELECT FROM pg_constraint WHERE conrelid = 'outbox_cdc.outbox_kept_copy'::regclass AND contype = 'f') THEN
+        INSERT INTO outbox_cdc.outbox_kept_row (event_id) SELECT event_id FROM outbox_cdc.outbox_kept_copy ON CONFLICT DO NOTHING;
+        ALTER TABLE outbox_cdc.outbox_kept_copy ADD FOREIGN KEY (event_id) REFERENCES outbox_cdc.outbox_kept_row ON DELETE CASCADE;
     END IF;
 END
 $copies$;
 
 -- Unlogged, so that a crash or a failover, which can lose rows of outbox_kept_row, makes maintenance check again.
-CREATE UNLOGGED TABLE IF NOT EXISTS public.outbox_large_row (
+CREATE UNLOGGED TABLE IF NOT EXISTS outbox_cdc.outbox_large_row (
     event_id    text,
     row_xmin    text,
     changed_at  timestamptz NOT NULL DEFAULT clock_timestamp(),
     checked_for text[]      NOT NULL DEFAULT '{}', -- slot names, without a shard's suffix
     PRIMARY KEY (event_id, row_xmin)
 );
-CREATE UNLOGGED TABLE IF NOT EXISTS public.outbox_letter_scan (
+CREATE UNLOGGED TABLE IF NOT EXISTS outbox_cdc.outbox_letter_scan (
     topic_id         text,
     record_partition int,
     next_offset      bigint NOT NULL,
@@ -139,7 +139,7 @@ CREATE UNLOGGED TABLE IF NOT EXISTS public.outbox_letter_scan (
 );
 
 -- Unlogged, so that a report costs only a commit record, and no standby or physical backup inherits one.
-CREATE UNLOGGED TABLE IF NOT EXISTS public.outbox_presence (
+CREATE UNLOGGED TABLE IF NOT EXISTS outbox_cdc.outbox_presence (
     slot_name  name,
     instance   uuid,
     pid        int, -- the session that holds the program's advisory lock; NULL behind a pooler
@@ -148,52 +148,52 @@ CREATE UNLOGGED TABLE IF NOT EXISTS public.outbox_presence (
     PRIMARY KEY (slot_name, instance)
 );
 
-INSERT INTO public.outbox_upkeep (partition_by)
+INSERT INTO outbox_cdc.outbox_upkeep (partition_by)
 SELECT lower(nullif(nullif(current_setting('outbox.partition_by', true), ''), 'none'))
-WHERE NOT EXISTS (SELECT FROM public.outbox_upkeep);
+WHERE NOT EXISTS (SELECT FROM outbox_cdc.outbox_upkeep);
 
-INSERT INTO public.outbox_retention_mark (column_types)
-SELECT '{}' WHERE NOT EXISTS (SELECT FROM public.outbox_retention_mark);
+INSERT INTO outbox_cdc.outbox_retention_mark (column_types)
+SELECT '{}' WHERE NOT EXISTS (SELECT FROM outbox_cdc.outbox_retention_mark);
 
-COMMENT ON TABLE public.outbox_upkeep IS 'Maintenance and retention settings, in a single row.';
-COMMENT ON COLUMN public.outbox_upkeep.partition_by IS 'day or hour; NULL: maintenance creates no partitions.';
-COMMENT ON COLUMN public.outbox_upkeep.make_ahead IS
+COMMENT ON TABLE outbox_cdc.outbox_upkeep IS 'Maintenance and retention settings, in a single row.';
+COMMENT ON COLUMN outbox_cdc.outbox_upkeep.partition_by IS 'day or hour; NULL: maintenance creates no partitions.';
+COMMENT ON COLUMN outbox_cdc.outbox_upkeep.make_ahead IS
     'How far ahead partitions are created. Inserts fail if maintenance does not run for this long.';
-COMMENT ON COLUMN public.outbox_upkeep.retention IS
+COMMENT ON COLUMN outbox_cdc.outbox_upkeep.retention IS
     'How long events stay in the outbox. Must exceed the time needed to detect and recover a lost slot.';
-COMMENT ON COLUMN public.outbox_upkeep.keep_sealed IS
+COMMENT ON COLUMN outbox_cdc.outbox_upkeep.keep_sealed IS
     'true: a sealed partition is kept until its archived_at in outbox_partition is set.';
-COMMENT ON COLUMN public.outbox_upkeep.lock_timeout_ms IS
+COMMENT ON COLUMN outbox_cdc.outbox_upkeep.lock_timeout_ms IS
     'Maximum wait for a lock that blocks writers, in milliseconds.';
-COMMENT ON COLUMN public.outbox_upkeep.batch_rows IS 'How many rows of a plain outbox one transaction deletes.';
-COMMENT ON COLUMN public.outbox_upkeep.audit_rows IS
+COMMENT ON COLUMN outbox_cdc.outbox_upkeep.batch_rows IS 'How many rows of a plain outbox one transaction deletes.';
+COMMENT ON COLUMN outbox_cdc.outbox_upkeep.audit_rows IS
     'How many records of dropped partitions, and of slot operations, are kept once they are older than the retention.';
-COMMENT ON COLUMN public.outbox_upkeep.large_row_bytes IS
+COMMENT ON COLUMN outbox_cdc.outbox_upkeep.large_row_bytes IS
     'Rows that are larger as JSON stay until the dead-letter topic was checked. NULL: no row waits for that check.';
-COMMENT ON COLUMN public.outbox_upkeep.require_audit IS
+COMMENT ON COLUMN outbox_cdc.outbox_upkeep.require_audit IS
     'false: expired rows that no running audit covers are deleted without a comparison with Kafka, even if their topic was lost.';
-COMMENT ON TABLE public.outbox_presence IS 'What each running monitor and recovery service last reported about a slot.';
-COMMENT ON TABLE public.outbox_letter_scan IS 'How far dead letters were read into outbox_kept_row.';
-COMMENT ON TABLE public.outbox_kept_row IS 'Events with an unresolved dead letter. Retention keeps their rows.';
-COMMENT ON TABLE public.outbox_kept_copy IS 'Copies of kept rows whose dead letters are incomplete, for redrive --rebuild.';
-COMMENT ON TABLE public.outbox_retention_mark IS
+COMMENT ON TABLE outbox_cdc.outbox_presence IS 'What each running monitor and recovery service last reported about a slot.';
+COMMENT ON TABLE outbox_cdc.outbox_letter_scan IS 'How far dead letters were read into outbox_kept_row.';
+COMMENT ON TABLE outbox_cdc.outbox_kept_row IS 'Events with an unresolved dead letter. Retention keeps their rows.';
+COMMENT ON TABLE outbox_cdc.outbox_kept_copy IS 'Copies of kept rows whose dead letters are incomplete, for redrive --rebuild.';
+COMMENT ON TABLE outbox_cdc.outbox_retention_mark IS
     'All slots have confirmed every transaction with an id below confirmed_before; once they have confirmed '
     'pending_lsn, also those below pending_before.';
 
 -- Allows one maintenance run at a time, across all schedulers. The session that holds the lock can acquire it again.
-CREATE OR REPLACE FUNCTION public.outbox_upkeep_begins() RETURNS void
+CREATE OR REPLACE FUNCTION outbox_cdc.outbox_upkeep_begins() RETURNS void
 LANGUAGE plpgsql SET search_path = pg_catalog, pg_temp AS $begins$
 BEGIN
     IF NOT pg_try_advisory_xact_lock(hashtextextended('outbox upkeep', 0)) THEN
         RAISE EXCEPTION 'maintenance of the outbox is already running'
             USING ERRCODE = 'lock_not_available', HINT = 'Wait for the other run to finish.';
     END IF;
-    PERFORM set_config('lock_timeout', (SELECT lock_timeout_ms || 'ms' FROM public.outbox_upkeep), true);
+    PERFORM set_config('lock_timeout', (SELECT lock_timeout_ms || 'ms' FROM outbox_cdc.outbox_upkeep), true);
 END
 $begins$;
 
 -- The value of a query, or NULL if it fails. Managed services refuse some statistics, each with its own error code.
-CREATE OR REPLACE FUNCTION public.outbox_try_read(query text, OUT answer text)
+CREATE OR REPLACE FUNCTION outbox_cdc.outbox_try_read(query text, OUT answer text)
 LANGUAGE plpgsql SET search_path = pg_catalog, pg_temp AS $try$
 BEGIN
     EXECUTE query INTO answer;
@@ -210,18 +210,18 @@ $try$;
 -- A crash resets all counts, so they are compared only while the statistics reset time is unchanged. PostgreSQL 14 reports
 -- counts late, which makes normal reading look like an advance, so advances are detected only from 15.
 -- While the publication is unchanged, compared_xid follows, so that the comparison after a change has few rows.
-CREATE OR REPLACE FUNCTION public.outbox_look_at_slots() RETURNS void
+CREATE OR REPLACE FUNCTION outbox_cdc.outbox_look_at_slots() RETURNS void
 LANGUAGE sql SET search_path = pg_catalog, pg_temp AS $look$
     WITH server AS MATERIALIZED (
         SELECT coalesce(
-                public.outbox_try_read('SELECT extract(epoch FROM stats_reset) FROM pg_stat_wal'),
+                outbox_cdc.outbox_try_read('SELECT extract(epoch FROM stats_reset) FROM pg_stat_wal'),
                 -- Fall back on the background writer statistics, which a crash resets too.
-                public.outbox_try_read('SELECT extract(epoch FROM stats_reset) FROM pg_stat_bgwriter'),
+                outbox_cdc.outbox_try_read('SELECT extract(epoch FROM stats_reset) FROM pg_stat_bgwriter'),
                 extract(epoch FROM pg_postmaster_start_time())::text) AS stats_reset,
-            public.outbox_try_read('SELECT json_agg(s) FROM pg_stat_replication_slots s')::json AS slot_statistics)
-    UPDATE public.outbox_slot r
+            outbox_cdc.outbox_try_read('SELECT json_agg(s) FROM pg_stat_replication_slots s')::json AS slot_statistics)
+    UPDATE outbox_cdc.outbox_slot r
     SET transactions = found.transactions, counted_since = found.counted_since, unread_lsn = found.unread_lsn,
-        compared_xid = CASE WHEN public.outbox_publication_changed(r.publication_name, r.compared_xid) THEN r.compared_xid
+        compared_xid = CASE WHEN outbox_cdc.outbox_publication_changed(r.publication_name, r.compared_xid) THEN r.compared_xid
             ELSE greatest(r.compared_xid, pg_snapshot_xmin(pg_current_snapshot())::text::bigint) END,
         owes_events = CASE
             WHEN r.owes_events OR found.skips THEN true
@@ -237,7 +237,7 @@ LANGUAGE sql SET search_path = pg_catalog, pg_temp AS $look$
             concat(w.stats_reset, ' ', extract(epoch FROM c.stats_reset)) AS counted_since,
             CASE WHEN s.active_pid IS NULL AND current_setting('server_version_num')::int >= 150000
                 THEN s.confirmed_flush_lsn END AS unread_lsn
-        FROM public.outbox_slot r
+        FROM outbox_cdc.outbox_slot r
         LEFT JOIN pg_replication_slots s ON s.slot_name = r.slot_name
         CROSS JOIN server w
         LEFT JOIN json_to_recordset(w.slot_statistics) AS c (slot_name text, total_txns bigint, stats_reset timestamptz)
@@ -249,13 +249,13 @@ $look$;
 -- Suspends retention for a slot with a gap. Callers cannot resume it: only a replay clears the flag, when it registers the
 -- slot at a new position. An advance logged by outboxctl slot advance is ignored, because that command counts the skipped
 -- events and sets the flag itself.
-CREATE OR REPLACE FUNCTION public.outbox_keep_events(slot name, registered pg_lsn, moved_to pg_lsn) RETURNS boolean
+CREATE OR REPLACE FUNCTION outbox_cdc.outbox_keep_events(slot name, registered pg_lsn, moved_to pg_lsn) RETURNS boolean
 LANGUAGE plpgsql SECURITY DEFINER SET search_path = pg_catalog, pg_temp AS $keep$
 BEGIN
-    UPDATE public.outbox_slot r SET owes_events = true
+    UPDATE outbox_cdc.outbox_slot r SET owes_events = true
     WHERE r.slot_name = slot AND r.registered_lsn = registered AND NOT r.owes_events
       AND NOT EXISTS (
-        SELECT FROM public.outbox_slot_log l
+        SELECT FROM outbox_cdc.outbox_slot_log l
         WHERE l.slot_name = slot AND l.action = 'advance' AND l.logged_at > r.registered_at AND l.to_lsn = moved_to);
     RETURN FOUND;
 END
@@ -264,9 +264,9 @@ $keep$;
 -- Protects the rows of dead letters from retention. The connector or relay calls this before it confirms a position after
 -- them. Ids that are too long for the index are ignored, since they cannot be an outbox row's primary key either.
 -- A connector passes its slot in a session setting, so that the same call works with every version of this script.
-CREATE OR REPLACE FUNCTION public.outbox_keep_rows(event_ids text[]) RETURNS void
+CREATE OR REPLACE FUNCTION outbox_cdc.outbox_keep_rows(event_ids text[]) RETURNS void
 LANGUAGE sql SECURITY DEFINER SET search_path = pg_catalog, pg_temp AS $rows$
-    INSERT INTO public.outbox_kept_row AS kept (event_id, kept_for)
+    INSERT INTO outbox_cdc.outbox_kept_row AS kept (event_id, kept_for)
     SELECT DISTINCT id, ARRAY[coalesce(current_setting('outbox_script.slot', true), '')]
     FROM unnest(event_ids) AS id WHERE octet_length(id) BETWEEN 1 AND 2000 ORDER BY id
     ON CONFLICT (event_id) DO UPDATE
@@ -275,7 +275,7 @@ $rows$;
 
 -- Protects and copies the row of a dead letter that omits a value, and returns whether it exists. If not, the WAL has the last
 -- whole copy of the event, and the connector must not confirm it. The connector's role cannot read the outbox itself.
-CREATE OR REPLACE FUNCTION public.outbox_keep_only_copy(event_id text) RETURNS boolean
+CREATE OR REPLACE FUNCTION outbox_cdc.outbox_keep_only_copy(event_id text) RETURNS boolean
 LANGUAGE plpgsql SECURITY DEFINER SET search_path = pg_catalog, pg_temp SET row_security = off AS $copy$
 DECLARE
     sources regclass[] := ARRAY['public.outbox'::regclass];
@@ -287,18 +287,18 @@ BEGIN
         RETURN false;
     END IF;
     -- Maintenance can detach a partition before the connector has read its rows.
-    IF to_regclass('public.outbox_partition') IS NOT NULL THEN
+    IF to_regclass('outbox_cdc.outbox_partition') IS NOT NULL THEN
         sources := sources || ARRAY(SELECT to_regclass(format('public.%I', partition_name))
-            FROM public.outbox_partition WHERE dropped_at IS NULL ORDER BY range_to DESC);
+            FROM outbox_cdc.outbox_partition WHERE dropped_at IS NULL ORDER BY range_to DESC);
     END IF;
     FOREACH source IN ARRAY array_remove(sources, NULL) LOOP
         SELECT string_agg(format('%L, event.%I::text', attname, attname), ', ') INTO pairs
         FROM pg_attribute WHERE attrelid = source AND attnum > 0 AND NOT attisdropped;
         EXECUTE format('SELECT json_object(ARRAY[%s]) FROM %s AS event WHERE id = $1', pairs, source) INTO copied USING event_id::uuid;
         IF copied IS NOT NULL THEN
-            PERFORM public.outbox_keep_rows(ARRAY[event_id]);
-            DELETE FROM public.outbox_kept_copy AS earlier WHERE earlier.event_id = $1;
-            INSERT INTO public.outbox_kept_copy VALUES ($1, copied);
+            PERFORM outbox_cdc.outbox_keep_rows(ARRAY[event_id]);
+            DELETE FROM outbox_cdc.outbox_kept_copy AS earlier WHERE earlier.event_id = $1;
+            INSERT INTO outbox_cdc.outbox_kept_copy VALUES ($1, copied);
             RETURN true;
         END IF;
     END LOOP;
@@ -307,26 +307,26 @@ END
 $copy$;
 
 -- Undoes outbox_keep_rows for one slot, whose connector has since delivered these events. Rows that others need stay protected.
-CREATE OR REPLACE FUNCTION public.outbox_release_rows(event_ids text[], slot text) RETURNS void
+CREATE OR REPLACE FUNCTION outbox_cdc.outbox_release_rows(event_ids text[], slot text) RETURNS void
 LANGUAGE sql SECURITY DEFINER SET search_path = pg_catalog, pg_temp AS $release$
     -- Lock in the order of outbox_keep_rows, to avoid deadlocks.
-    SELECT FROM public.outbox_kept_row WHERE event_id = ANY (event_ids) ORDER BY event_id FOR UPDATE;
-    UPDATE public.outbox_kept_row SET kept_for = array_remove(kept_for, slot) WHERE event_id = ANY (event_ids) AND slot <> '';
-    DELETE FROM public.outbox_kept_row WHERE event_id = ANY (event_ids) AND kept_for = '{}'
+    SELECT FROM outbox_cdc.outbox_kept_row WHERE event_id = ANY (event_ids) ORDER BY event_id FOR UPDATE;
+    UPDATE outbox_cdc.outbox_kept_row SET kept_for = array_remove(kept_for, slot) WHERE event_id = ANY (event_ids) AND slot <> '';
+    DELETE FROM outbox_cdc.outbox_kept_row WHERE event_id = ANY (event_ids) AND kept_for = '{}'
 $release$;
 
 -- Lowers large_row_bytes to fit the connector's size limit for dead letters. This protects the rows of oversized dead
 -- letters that are missing from outbox_kept_row, because they predate this connector or a failover lost the entry.
-CREATE OR REPLACE FUNCTION public.outbox_letter_limit(bytes int) RETURNS void
+CREATE OR REPLACE FUNCTION outbox_cdc.outbox_letter_limit(bytes int) RETURNS void
 LANGUAGE sql SECURITY DEFINER SET search_path = pg_catalog, pg_temp AS $limit$
-    UPDATE public.outbox_upkeep SET large_row_bytes = fitting FROM greatest(0, least(bytes / 10 * 9, bytes - 1000)) AS fitting
+    UPDATE outbox_cdc.outbox_upkeep SET large_row_bytes = fitting FROM greatest(0, least(bytes / 10 * 9, bytes - 1000)) AS fitting
     WHERE large_row_bytes > fitting
 $limit$;
 
 -- The audits of the registered slots, with their tables from 57_audit.sql, which is optional. A connector with several outboxes
 -- has one audit, which can be stored beside another outbox. Only the owner's tables are read, since querying another role's
 -- object could run that role's code.
-CREATE OR REPLACE FUNCTION public.outbox_audits()
+CREATE OR REPLACE FUNCTION outbox_cdc.outbox_audits()
 RETURNS TABLE (pipeline text, checked_at timestamptz, marks regclass, events regclass)
 LANGUAGE plpgsql STABLE SET search_path = pg_catalog, pg_temp AS $audits$
 DECLARE
@@ -341,26 +341,26 @@ BEGIN
     IF states IS NOT NULL THEN
         RETURN QUERY EXECUTE format('SELECT DISTINCT ON (pipeline) * FROM (%s) AS audit WHERE pipeline = ANY ($1)
             ORDER BY pipeline, checked_at DESC', states)
-        USING ARRAY(SELECT regexp_replace(slot_name, '_[0-9]+_of_[0-9]+$', '') FROM public.outbox_slot);
+        USING ARRAY(SELECT regexp_replace(slot_name, '_[0-9]+_of_[0-9]+$', '') FROM outbox_cdc.outbox_slot);
     END IF;
 END
 $audits$;
 
 -- A query for the event_id of each row that must stay. It is text because some of the tables are optional.
-CREATE OR REPLACE FUNCTION public.outbox_kept_query() RETURNS text
+CREATE OR REPLACE FUNCTION outbox_cdc.outbox_kept_query() RETURNS text
 LANGUAGE sql STABLE SET search_path = pg_catalog, pg_temp AS $query$
-    SELECT concat($$SELECT event_id FROM public.outbox_kept_row
-            UNION ALL SELECT event_id FROM public.outbox_large_row
-            WHERE (SELECT large_row_bytes FROM public.outbox_upkeep) IS NOT NULL
-              AND NOT checked_for @> ARRAY(SELECT regexp_replace(slot_name, '_[0-9]+_of_[0-9]+\Z', '') FROM public.outbox_slot)$$,
-        (SELECT $$ AND event_id NOT IN (SELECT event_id FROM public.outbox_dead_letter WHERE state = 'discarded')$$
-         FROM pg_attribute WHERE attrelid = to_regclass('public.outbox_dead_letter') AND attname = 'letter_fingerprint'),
-        CASE WHEN to_regclass('public.outbox_held') IS NOT NULL THEN ' UNION ALL SELECT event_id FROM public.outbox_held' END,
+    SELECT concat($$SELECT event_id FROM outbox_cdc.outbox_kept_row
+            UNION ALL SELECT event_id FROM outbox_cdc.outbox_large_row
+            WHERE (SELECT large_row_bytes FROM outbox_cdc.outbox_upkeep) IS NOT NULL
+              AND NOT checked_for @> ARRAY(SELECT regexp_replace(slot_name, '_[0-9]+_of_[0-9]+\Z', '') FROM outbox_cdc.outbox_slot)$$,
+        (SELECT $$ AND event_id NOT IN (SELECT event_id FROM outbox_cdc.outbox_dead_letter WHERE state = 'discarded')$$
+         FROM pg_attribute WHERE attrelid = to_regclass('outbox_cdc.outbox_dead_letter') AND attname = 'letter_fingerprint'),
+        CASE WHEN to_regclass('outbox_cdc.outbox_held') IS NOT NULL THEN ' UNION ALL SELECT event_id FROM outbox_cdc.outbox_held' END,
         (SELECT string_agg(format(' UNION ALL SELECT event_id FROM %s WHERE pipeline = %L AND state = ''unverified''', events, pipeline), '')
-            FROM public.outbox_audits()))
+            FROM outbox_cdc.outbox_audits()))
 $query$;
 
-CREATE OR REPLACE FUNCTION public.outbox_kept_reason() RETURNS text
+CREATE OR REPLACE FUNCTION outbox_cdc.outbox_kept_reason() RETURNS text
 LANGUAGE sql IMMUTABLE AS $reason$
     SELECT 'expired rows wait for dead letters to be resolved (outbox_kept_row), or for the audit''s unverified events '
         'to be replayed or accepted (outboxctl audit list), or are too large for a letter '
@@ -371,21 +371,21 @@ $reason$;
 -- letters. This function therefore lists large rows, which are kept until the dead-letter topic has been scanned. Call it
 -- only for rows that all slots have confirmed, so that a later scan finds their dead letters. places selects the rows to
 -- measure; NULL selects all.
-CREATE OR REPLACE FUNCTION public.outbox_note_large_rows(source regclass, places tid[]) RETURNS void
+CREATE OR REPLACE FUNCTION outbox_cdc.outbox_note_large_rows(source regclass, places tid[]) RETURNS void
 LANGUAGE plpgsql SET search_path = pg_catalog, pg_temp AS $large$
 DECLARE
-    large constant int := (SELECT large_row_bytes FROM public.outbox_upkeep);
+    large constant int := (SELECT large_row_bytes FROM outbox_cdc.outbox_upkeep);
 BEGIN
     -- A value over 600 kB cannot be compressed enough to stay inline, so an empty TOAST table rules out large rows.
     IF large IS NULL OR large > 600000 AND (SELECT pg_relation_size(reltoastrelid) = 0 FROM pg_class WHERE oid = source) THEN
         RETURN;
     END IF;
     -- JSON escaping expands a byte to at most six, so only compressed or long values need to be converted and measured.
-    EXECUTE format('INSERT INTO public.outbox_large_row (event_id, row_xmin)
+    EXECUTE format('INSERT INTO outbox_cdc.outbox_large_row (event_id, row_xmin)
         SELECT id::text, xmin::text FROM %s AS event WHERE ($2 IS NULL OR ctid = ANY ($2)) AND CASE
             WHEN coalesce(pg_column_compression(payload), pg_column_compression(headers)) IS NULL
                 AND pg_column_size(event.*) < $1 / 8 THEN false
-            WHEN EXISTS (SELECT FROM public.outbox_large_row l
+            WHEN EXISTS (SELECT FROM outbox_cdc.outbox_large_row l
                 WHERE l.event_id = event.id::text AND l.row_xmin = event.xmin::text) THEN false
             WHEN pg_column_size(event.*) > $1 THEN true
             WHEN pg_typeof(payload) = ''bytea''::regtype -- bytes are hexadecimal here, but Base64 in a dead letter
@@ -397,13 +397,13 @@ END
 $large$;
 
 -- Whether the audit has found events missing from Kafka.
-CREATE OR REPLACE FUNCTION public.outbox_lacks_events(slot name) RETURNS boolean
+CREATE OR REPLACE FUNCTION outbox_cdc.outbox_lacks_events(slot name) RETURNS boolean
 LANGUAGE plpgsql STABLE SET search_path = pg_catalog, pg_temp AS $lacks$
 DECLARE
     audit record;
     lacks boolean := false;
 BEGIN
-    SELECT * INTO audit FROM public.outbox_audits() WHERE pipeline = regexp_replace(slot, '_[0-9]+_of_[0-9]+$', '');
+    SELECT * INTO audit FROM outbox_cdc.outbox_audits() WHERE pipeline = regexp_replace(slot, '_[0-9]+_of_[0-9]+$', '');
     IF FOUND THEN
         EXECUTE format('SELECT EXISTS (SELECT FROM %s WHERE pipeline = $1 AND state = ''missing'')', audit.events)
         INTO lacks USING audit.pipeline;
@@ -414,16 +414,16 @@ $lacks$;
 
 -- Explains why expired rows wait for an audit that is not running; no row if none do. An audit counts as running if it has a
 -- checkpoint and has run in the last 25 hours, which allows for a daily job.
-CREATE OR REPLACE FUNCTION public.outbox_lacks_audit() RETURNS TABLE (cause text, fix text)
+CREATE OR REPLACE FUNCTION outbox_cdc.outbox_lacks_audit() RETURNS TABLE (cause text, fix text)
 LANGUAGE plpgsql STABLE SECURITY DEFINER SET search_path = pg_catalog, pg_temp AS $lacks$
 DECLARE
-    expiry constant timestamptz := (SELECT now() - retention FROM public.outbox_upkeep WHERE require_audit);
-    unaudited text[] := ARRAY(SELECT DISTINCT regexp_replace(slot_name, '_[0-9]+_of_[0-9]+$', '') FROM public.outbox_slot ORDER BY 1);
+    expiry constant timestamptz := (SELECT now() - retention FROM outbox_cdc.outbox_upkeep WHERE require_audit);
+    unaudited text[] := ARRAY(SELECT DISTINCT regexp_replace(slot_name, '_[0-9]+_of_[0-9]+$', '') FROM outbox_cdc.outbox_slot ORDER BY 1);
     audit record;
     has_checkpoint boolean;
     has_expired boolean;
 BEGIN
-    FOR audit IN SELECT * FROM public.outbox_audits() WHERE checked_at > now() - interval '25 hours' LOOP
+    FOR audit IN SELECT * FROM outbox_cdc.outbox_audits() WHERE checked_at > now() - interval '25 hours' LOOP
         EXECUTE format('SELECT EXISTS (SELECT FROM %s WHERE pipeline = $1 AND complete AND xmin = written_xid)', audit.marks)
         INTO has_checkpoint USING audit.pipeline;
         IF has_checkpoint THEN
@@ -435,12 +435,12 @@ BEGIN
     END IF;
     IF EXISTS (SELECT FROM pg_class WHERE oid = 'public.outbox'::regclass AND relkind = 'r') THEN
         has_expired := (SELECT min(created_at) < expiry FROM public.outbox);
-    ELSIF to_regclass('public.outbox_partition') IS NOT NULL THEN
-        has_expired := EXISTS (SELECT FROM public.outbox_partition WHERE dropped_at IS NULL AND range_to <= expiry);
+    ELSIF to_regclass('outbox_cdc.outbox_partition') IS NOT NULL THEN
+        has_expired := EXISTS (SELECT FROM outbox_cdc.outbox_partition WHERE dropped_at IS NULL AND range_to <= expiry);
     END IF;
     RETURN QUERY SELECT format('no audit compares the events of slot %s with Kafka', array_to_string(unaudited, ', ')),
         format('Run the monitor, or outboxctl maintain, with access to Connect and Kafka. To delete rows without that comparison: '
-            'UPDATE %s SET require_audit = false;', 'public.outbox_upkeep'::regclass)
+            'UPDATE %s SET require_audit = false;', 'outbox_cdc.outbox_upkeep'::regclass)
     WHERE has_expired;
 END
 $lacks$;
@@ -449,19 +449,19 @@ $lacks$;
 -- required audit is not running, the checkpoint precedes all rows. A monitor raises an alert while its audit is stalled.
 -- "released" is a query for the ids of earlier rows that were held and have not been compared since.
 -- Call it before outbox_slots_behind, which then sees the findings that were stored with the checkpoint.
-CREATE OR REPLACE FUNCTION public.outbox_audited(OUT before_xid bigint, OUT taken_at timestamptz, OUT reason text, OUT released text)
+CREATE OR REPLACE FUNCTION outbox_cdc.outbox_audited(OUT before_xid bigint, OUT taken_at timestamptz, OUT reason text, OUT released text)
 LANGUAGE plpgsql STABLE SET search_path = pg_catalog, pg_temp AS $audited$
 DECLARE
     audit record;
     latest record;
 BEGIN
     released := 'SELECT NULL::text AS event_id WHERE false';
-    reason := (SELECT cause || '. ' || fix FROM public.outbox_lacks_audit());
+    reason := (SELECT cause || '. ' || fix FROM outbox_cdc.outbox_lacks_audit());
     IF reason IS NOT NULL THEN
         before_xid := 0;
         taken_at := '-infinity';
     END IF;
-    FOR audit IN SELECT * FROM public.outbox_audits() WHERE checked_at > now() - interval '25 hours' LOOP
+    FOR audit IN SELECT * FROM outbox_cdc.outbox_audits() WHERE checked_at > now() - interval '25 hours' LOOP
         EXECUTE format('SELECT before_xid, taken_at FROM %s WHERE pipeline = $1 AND complete AND xmin = written_xid
             ORDER BY 1 DESC LIMIT 1', audit.marks) INTO latest USING audit.pipeline;
         CONTINUE WHEN latest.before_xid IS NULL;
@@ -473,17 +473,17 @@ BEGIN
         taken_at := latest.taken_at;
         reason := format('the audit has not compared all rows since %s; run the monitor, or outboxctl maintain with access to '
             'Connect and Kafka, or skip them with: UPDATE %s SET require_audit = false; DELETE FROM %s WHERE pipeline = %L',
-            date_trunc('second', taken_at), 'public.outbox_upkeep'::regclass, audit.marks, audit.pipeline);
+            date_trunc('second', taken_at), 'outbox_cdc.outbox_upkeep'::regclass, audit.marks, audit.pipeline);
     END LOOP;
 END
 $audited$;
 
-CREATE OR REPLACE FUNCTION public.outbox_slots_behind(wanted pg_lsn) RETURNS text
+CREATE OR REPLACE FUNCTION outbox_cdc.outbox_slots_behind(wanted pg_lsn) RETURNS text
 LANGUAGE sql STABLE SET search_path = pg_catalog, pg_temp AS $behind$
     SELECT coalesce(
         string_agg(format('slot %s %s', slot_name, problem), '; ' ORDER BY slot_name)
             FILTER (WHERE problem IS NOT NULL),
-        CASE WHEN count(*) = 0 THEN 'no slot is registered in public.outbox_slot' END)
+        CASE WHEN count(*) = 0 THEN 'no slot is registered in outbox_cdc.outbox_slot' END)
     FROM (
         SELECT r.slot_name, CASE
                 WHEN s.slot_name IS NULL THEN 'does not exist'
@@ -491,10 +491,10 @@ LANGUAGE sql STABLE SET search_path = pg_catalog, pg_temp AS $behind$
                     THEN 'is no logical slot of this database'
                 WHEN s.wal_status = 'lost' THEN 'is lost'
                 WHEN r.owes_events THEN 'has a replay pending'
-                WHEN public.outbox_publication_changed(r.publication_name, r.compared_xid)
+                WHEN outbox_cdc.outbox_publication_changed(r.publication_name, r.compared_xid)
                     THEN 'has a changed publication, and its rows have not been compared with Kafka since'
                 WHEN r.listed_at = r.registered_at THEN 'has not published its recovery list'
-                WHEN public.outbox_lacks_events(r.slot_name) THEN 'has events that the audit found missing from Kafka'
+                WHEN outbox_cdc.outbox_lacks_events(r.slot_name) THEN 'has events that the audit found missing from Kafka'
                 WHEN wanted > coalesce(s.confirmed_flush_lsn, '0/0') THEN
                     format('has confirmed %s, not yet %s', coalesce(s.confirmed_flush_lsn, '0/0'), wanted)
                 -- An inactive slot may have been advanced or recreated, so trust only the position that its connector recorded.
@@ -502,35 +502,35 @@ LANGUAGE sql STABLE SET search_path = pg_catalog, pg_temp AS $behind$
                 WHEN NOT s.active AND r.delivered_at > r.registered_at AND wanted > r.delivered_lsn THEN
                     format('is inactive, and its connector recorded delivery up to %s, not yet %s', r.delivered_lsn, wanted)
             END AS problem
-        FROM public.outbox_slot r
+        FROM outbox_cdc.outbox_slot r
         LEFT JOIN pg_replication_slots s ON s.slot_name = r.slot_name) AS registered
 $behind$;
 
 -- A dead letter can lack a column whose enum or domain type was dropped, which leaves the row as the only complete copy.
 -- Rows that may predate such a change are kept until all slots have confirmed them and the dead-letter topic has been
 -- scanned. One entry in outbox_large_row represents all of these rows.
-CREATE OR REPLACE FUNCTION public.outbox_look_at_columns() RETURNS void
+CREATE OR REPLACE FUNCTION outbox_cdc.outbox_look_at_columns() RETURNS void
 LANGUAGE plpgsql SET search_path = pg_catalog, pg_temp AS $columns$
 DECLARE
     entry constant text := 'altered columns';
     source constant regclass := to_regclass('public.outbox');
     my_xid constant bigint := pg_current_xact_id()::text::bigint;
-    seen public.outbox_retention_mark;
-    mark public.outbox_retention_mark;
+    seen outbox_cdc.outbox_retention_mark;
+    mark outbox_cdc.outbox_retention_mark;
     suspect boolean;
     newest timestamptz;
     checked boolean;
 BEGIN
-    SELECT * INTO STRICT seen FROM public.outbox_retention_mark FOR UPDATE;
+    SELECT * INTO STRICT seen FROM outbox_cdc.outbox_retention_mark FOR UPDATE;
     mark := seen;
     mark.column_types := ARRAY(SELECT atttypid FROM pg_attribute WHERE attrelid = source AND atttypid >= 16384 ORDER BY 1);
-    mark.timeline := coalesce(public.outbox_try_read('SELECT left(pg_walfile_name(pg_current_wal_lsn()), 8)'),
+    mark.timeline := coalesce(outbox_cdc.outbox_try_read('SELECT left(pg_walfile_name(pg_current_wal_lsn()), 8)'),
         extract(epoch FROM pg_postmaster_start_time())::text);
     -- The catalog rows' xmin reveals any column change, even a type that was added and removed between two runs.
     SELECT string_agg(xmin::text, ' ' ORDER BY attnum) INTO mark.column_versions FROM pg_attribute WHERE attrelid = source AND attnum > 0;
     IF mark.column_versions IS DISTINCT FROM seen.column_versions THEN
         mark.columns_lsn := pg_current_wal_insert_lsn();
-    ELSIF mark.columns_lsn IS NOT NULL AND mark.timeline = seen.timeline AND public.outbox_slots_behind(mark.columns_lsn) IS NULL THEN
+    ELSIF mark.columns_lsn IS NOT NULL AND mark.timeline = seen.timeline AND outbox_cdc.outbox_slots_behind(mark.columns_lsn) IS NULL THEN
         -- All slots have confirmed the column change. Clearing its position is safe across a failover: a standby that replays
         -- this update also has the earlier entries in outbox_kept_row.
         mark.columns_lsn := NULL;
@@ -545,8 +545,8 @@ BEGIN
         -- Bound the rows by time as well, because an UPDATE or a restore gives a row a new transaction id. The one-day cap
         -- prevents a single future date from stopping retention.
         SELECT least(created_at, now() + interval '1 day') INTO newest FROM public.outbox ORDER BY created_at DESC LIMIT 1;
-        IF to_regclass('public.outbox_partition') IS NOT NULL THEN
-            SELECT greatest(newest, max(range_to)) INTO newest FROM public.outbox_partition
+        IF to_regclass('outbox_cdc.outbox_partition') IS NOT NULL THEN
+            SELECT greatest(newest, max(range_to)) INTO newest FROM outbox_cdc.outbox_partition
             WHERE dropped_at IS NULL AND NOT EXISTS (SELECT FROM pg_inherits
                 WHERE inhrelid = to_regclass(format('public.%I', partition_name)) AND NOT inhdetachpending);
         END IF;
@@ -556,16 +556,16 @@ BEGIN
         mark.altered_xid := greatest(my_xid, pg_snapshot_xmax(pg_current_snapshot())::text::bigint - 1);
         mark.altered_at := greatest(mark.altered_at, newest);
         mark.altered_lsn := pg_current_wal_insert_lsn();
-        DELETE FROM public.outbox_large_row WHERE event_id = entry;
-    ELSIF mark.altered_lsn IS NOT NULL AND public.outbox_slots_behind(mark.altered_lsn) IS NULL THEN
-        INSERT INTO public.outbox_large_row (event_id, row_xmin) VALUES (entry, '') ON CONFLICT DO NOTHING;
-        EXECUTE format('SELECT NOT EXISTS (SELECT FROM (%s) AS kept WHERE event_id = $1)', public.outbox_kept_query())
+        DELETE FROM outbox_cdc.outbox_large_row WHERE event_id = entry;
+    ELSIF mark.altered_lsn IS NOT NULL AND outbox_cdc.outbox_slots_behind(mark.altered_lsn) IS NULL THEN
+        INSERT INTO outbox_cdc.outbox_large_row (event_id, row_xmin) VALUES (entry, '') ON CONFLICT DO NOTHING;
+        EXECUTE format('SELECT NOT EXISTS (SELECT FROM (%s) AS kept WHERE event_id = $1)', outbox_cdc.outbox_kept_query())
         INTO checked USING entry;
         IF checked THEN
             SELECT NULL, NULL, NULL INTO mark.altered_xid, mark.altered_at, mark.altered_lsn;
         END IF;
     END IF;
-    UPDATE public.outbox_retention_mark SET column_types = mark.column_types, timeline = mark.timeline,
+    UPDATE outbox_cdc.outbox_retention_mark SET column_types = mark.column_types, timeline = mark.timeline,
         column_versions = mark.column_versions, columns_lsn = mark.columns_lsn,
         altered_xid = mark.altered_xid, altered_at = mark.altered_at, altered_lsn = mark.altered_lsn
     WHERE mark IS DISTINCT FROM seen;
@@ -574,12 +574,12 @@ $columns$;
 
 -- Returns a SQL condition, on the alias "event", for the rows that outbox_look_at_columns keeps. It is valid only in the
 -- current transaction.
-CREATE OR REPLACE FUNCTION public.outbox_altered_rows() RETURNS text
+CREATE OR REPLACE FUNCTION outbox_cdc.outbox_altered_rows() RETURNS text
 LANGUAGE sql SET search_path = pg_catalog, pg_temp AS $altered$
     SELECT CASE WHEN altered_lsn IS NULL THEN 'false' ELSE format('(age(event.xmin) >= %s OR event.created_at <= %s)',
         pg_current_xact_id()::text::bigint + age(pg_current_xact_id()::xid) - altered_xid,
         quote_literal(to_json(coalesce(altered_at, '-infinity')) #>> '{}')) END
-    FROM public.outbox_retention_mark
+    FROM outbox_cdc.outbox_retention_mark
 $altered$;
 
 -- Deletes one batch of expired, confirmed rows. A row does not record its commit position, so the function stores a mark:
@@ -587,16 +587,16 @@ $altered$;
 -- position. When every slot has confirmed it, their rows can be deleted.
 --
 -- Locks: ROW EXCLUSIVE on the outbox, like any DELETE. Rows locked by other sessions are left for a later batch.
-CREATE OR REPLACE FUNCTION public.outbox_delete_old(OUT deleted bigint, OUT kept_because text)
+CREATE OR REPLACE FUNCTION outbox_cdc.outbox_delete_old(OUT deleted bigint, OUT kept_because text)
 LANGUAGE plpgsql SECURITY DEFINER SET search_path = pg_catalog, pg_temp SET jit = off SET row_security = off AS $delete$
 DECLARE
-    settings public.outbox_upkeep;
-    mark public.outbox_retention_mark;
+    settings outbox_cdc.outbox_upkeep;
+    mark outbox_cdc.outbox_retention_mark;
     my_xid bigint;
     age_zero bigint;
     -- OFFSET keeps this an index lookup per row, however many ids are kept.
     not_kept text := format('NOT EXISTS (SELECT FROM (%s) AS kept WHERE kept.event_id = event.id::text OFFSET 0)',
-        public.outbox_kept_query());
+        outbox_cdc.outbox_kept_query());
     batch tid[];
     audited record;
     oldest_xid bigint;
@@ -604,25 +604,25 @@ DECLARE
     was_held boolean;
 BEGIN
     deleted := 0;
-    PERFORM public.outbox_upkeep_begins();
-    PERFORM public.outbox_look_at_slots();
+    PERFORM outbox_cdc.outbox_upkeep_begins();
+    PERFORM outbox_cdc.outbox_look_at_slots();
     IF EXISTS (SELECT FROM pg_class WHERE oid = 'public.outbox'::regclass AND relkind = 'p') THEN
         RETURN;
     END IF;
-    SELECT * INTO audited FROM public.outbox_audited();
+    SELECT * INTO audited FROM outbox_cdc.outbox_audited();
     released := format('EXISTS (SELECT FROM (%s) AS entry WHERE event_id = event.id::text OFFSET 0)', audited.released);
     kept_because := coalesce(
         (SELECT 'the polling relay publishes the outbox, and deletes published rows itself' FROM pg_attribute
          WHERE attrelid = 'public.outbox'::regclass AND attname = 'published_at' AND NOT atthasdef),
-        public.outbox_slots_behind(NULL),
+        outbox_cdc.outbox_slots_behind(NULL),
         CASE WHEN audited.before_xid = 0 THEN audited.reason END);
     IF kept_because IS NOT NULL THEN
         RETURN;
     END IF;
-    PERFORM public.outbox_look_at_columns();
-    not_kept := format('NOT %s AND %s', public.outbox_altered_rows(), not_kept);
-    SELECT * INTO STRICT settings FROM public.outbox_upkeep;
-    SELECT * INTO STRICT mark FROM public.outbox_retention_mark FOR UPDATE;
+    PERFORM outbox_cdc.outbox_look_at_columns();
+    not_kept := format('NOT %s AND %s', outbox_cdc.outbox_altered_rows(), not_kept);
+    SELECT * INTO STRICT settings FROM outbox_cdc.outbox_upkeep;
+    SELECT * INTO STRICT mark FROM outbox_cdc.outbox_retention_mark FOR UPDATE;
     my_xid := pg_current_xact_id()::text::bigint;
     -- age() counts from its first call in this transaction, which can be before the transaction got its id.
     age_zero := my_xid + age(pg_current_xact_id()::xid);
@@ -632,7 +632,7 @@ BEGIN
             OR mark.pending_lsn > pg_current_wal_insert_lsn() THEN
         mark := NULL;
     END IF;
-    IF mark.pending_lsn IS NOT NULL AND public.outbox_slots_behind(mark.pending_lsn) IS NULL THEN
+    IF mark.pending_lsn IS NOT NULL AND outbox_cdc.outbox_slots_behind(mark.pending_lsn) IS NULL THEN
         mark.confirmed_before := mark.pending_before;
         mark.pending_lsn := NULL;
     END IF;
@@ -640,7 +640,7 @@ BEGIN
         mark.pending_before := pg_snapshot_xmin(pg_current_snapshot())::text::bigint;
         mark.pending_lsn := pg_current_wal_insert_lsn();
     END IF;
-    UPDATE public.outbox_retention_mark SET confirmed_before = mark.confirmed_before,
+    UPDATE outbox_cdc.outbox_retention_mark SET confirmed_before = mark.confirmed_before,
         pending_before = mark.pending_before, pending_lsn = mark.pending_lsn;
 
     -- A very negative age means wraparound: the row is over two billion transactions old, and can be deleted. A slightly
@@ -650,7 +650,7 @@ BEGIN
         ORDER BY created_at LIMIT $4 FOR UPDATE SKIP LOCKED)', not_kept, released)
     INTO batch USING now() - settings.retention, age_zero,
         CASE WHEN audited.before_xid < mark.confirmed_before THEN audited.before_xid ELSE mark.confirmed_before END, settings.batch_rows;
-    PERFORM public.outbox_note_large_rows('public.outbox', batch);
+    PERFORM outbox_cdc.outbox_note_large_rows('public.outbox', batch);
     PERFORM set_config('outbox_script.own_deletion', 'on', true);
     EXECUTE 'DELETE FROM public.outbox AS event WHERE ctid = ANY ($1) AND ' || not_kept USING batch;
     GET DIAGNOSTICS deleted = ROW_COUNT;
@@ -660,46 +660,46 @@ BEGIN
             released, not_kept)
         INTO oldest_xid, was_held USING now() - settings.retention, age_zero;
         kept_because := CASE
-            WHEN oldest_xid IS NULL OR batch <> '{}' THEN public.outbox_kept_reason()
+            WHEN oldest_xid IS NULL OR batch <> '{}' THEN outbox_cdc.outbox_kept_reason()
             WHEN was_held OR oldest_xid >= audited.before_xid AND oldest_xid < mark.confirmed_before THEN audited.reason
-            ELSE coalesce(public.outbox_slots_behind(mark.pending_lsn), 'the expired rows were written after the last slot check') END;
+            ELSE coalesce(outbox_cdc.outbox_slots_behind(mark.pending_lsn), 'the expired rows were written after the last slot check') END;
     END IF;
 END
 $delete$;
 
-CALL public.outbox_adopt(ARRAY['public.outbox_upkeep', 'public.outbox_retention_mark', 'public.outbox_kept_row',
-    'public.outbox_kept_copy', 'public.outbox_large_row', 'public.outbox_letter_scan', 'public.outbox_presence'],
-    ARRAY['public.outbox_keep_rows(text[])', 'public.outbox_letter_limit(int)',
-    'public.outbox_release_rows(text[], text)', 'public.outbox_keep_only_copy(text)',
-    'public.outbox_kept_query()', 'public.outbox_kept_reason()', 'public.outbox_note_large_rows(regclass, tid[])',
-    'public.outbox_look_at_columns()', 'public.outbox_altered_rows()', 'public.outbox_lacks_events(name)', 'public.outbox_audited()',
-    'public.outbox_lacks_audit()', 'public.outbox_audits()', 'public.outbox_upkeep_begins()', 'public.outbox_try_read(text)', 'public.outbox_look_at_slots()',
-    'public.outbox_slots_behind(pg_lsn)', 'public.outbox_delete_old()', 'public.outbox_keep_events(name, pg_lsn, pg_lsn)']);
+CALL outbox_cdc.outbox_adopt(ARRAY['outbox_cdc.outbox_upkeep', 'outbox_cdc.outbox_retention_mark', 'outbox_cdc.outbox_kept_row',
+    'outbox_cdc.outbox_kept_copy', 'outbox_cdc.outbox_large_row', 'outbox_cdc.outbox_letter_scan', 'outbox_cdc.outbox_presence'],
+    ARRAY['outbox_cdc.outbox_keep_rows(text[])', 'outbox_cdc.outbox_letter_limit(int)',
+    'outbox_cdc.outbox_release_rows(text[], text)', 'outbox_cdc.outbox_keep_only_copy(text)',
+    'outbox_cdc.outbox_kept_query()', 'outbox_cdc.outbox_kept_reason()', 'outbox_cdc.outbox_note_large_rows(regclass, tid[])',
+    'outbox_cdc.outbox_look_at_columns()', 'outbox_cdc.outbox_altered_rows()', 'outbox_cdc.outbox_lacks_events(name)', 'outbox_cdc.outbox_audited()',
+    'outbox_cdc.outbox_lacks_audit()', 'outbox_cdc.outbox_audits()', 'outbox_cdc.outbox_upkeep_begins()', 'outbox_cdc.outbox_try_read(text)', 'outbox_cdc.outbox_look_at_slots()',
+    'outbox_cdc.outbox_slots_behind(pg_lsn)', 'outbox_cdc.outbox_delete_old()', 'outbox_cdc.outbox_keep_events(name, pg_lsn, pg_lsn)']);
 
-REVOKE ALL ON FUNCTION public.outbox_upkeep_begins(), public.outbox_look_at_slots(), public.outbox_slots_behind(pg_lsn),
-    public.outbox_try_read(text), public.outbox_delete_old(), public.outbox_keep_events(name, pg_lsn, pg_lsn) FROM PUBLIC;
-GRANT EXECUTE ON FUNCTION public.outbox_keep_events(name, pg_lsn, pg_lsn) TO outbox_cdc, outbox_monitor;
-REVOKE ALL ON FUNCTION public.outbox_keep_rows(text[]), public.outbox_kept_query(), public.outbox_kept_reason(),
-    public.outbox_note_large_rows(regclass, tid[]) FROM PUBLIC;
-REVOKE ALL ON FUNCTION public.outbox_letter_limit(int), public.outbox_look_at_columns(), public.outbox_altered_rows() FROM PUBLIC;
-REVOKE ALL ON FUNCTION public.outbox_audits(), public.outbox_lacks_events(name), public.outbox_lacks_audit(), public.outbox_audited() FROM PUBLIC;
-REVOKE ALL ON FUNCTION public.outbox_release_rows(text[], text), public.outbox_keep_only_copy(text) FROM PUBLIC;
-GRANT EXECUTE ON FUNCTION public.outbox_keep_only_copy(text) TO outbox_cdc;
-GRANT EXECUTE ON FUNCTION public.outbox_letter_limit(int), public.outbox_release_rows(text[], text) TO outbox_cdc;
-GRANT SELECT ON public.outbox_kept_row TO outbox_cdc;
-GRANT EXECUTE ON FUNCTION public.outbox_keep_rows(text[]) TO outbox_cdc, outbox_monitor;
-GRANT EXECUTE ON FUNCTION public.outbox_lacks_audit() TO outbox_monitor;
-GRANT SELECT ON public.outbox_upkeep, public.outbox_kept_row TO outbox_monitor;
-GRANT SELECT, INSERT, UPDATE, DELETE ON public.outbox_presence TO outbox_monitor;
+REVOKE ALL ON FUNCTION outbox_cdc.outbox_upkeep_begins(), outbox_cdc.outbox_look_at_slots(), outbox_cdc.outbox_slots_behind(pg_lsn),
+    outbox_cdc.outbox_try_read(text), outbox_cdc.outbox_delete_old(), outbox_cdc.outbox_keep_events(name, pg_lsn, pg_lsn) FROM PUBLIC;
+GRANT EXECUTE ON FUNCTION outbox_cdc.outbox_keep_events(name, pg_lsn, pg_lsn) TO outbox_cdc, outbox_monitor;
+REVOKE ALL ON FUNCTION outbox_cdc.outbox_keep_rows(text[]), outbox_cdc.outbox_kept_query(), outbox_cdc.outbox_kept_reason(),
+    outbox_cdc.outbox_note_large_rows(regclass, tid[]) FROM PUBLIC;
+REVOKE ALL ON FUNCTION outbox_cdc.outbox_letter_limit(int), outbox_cdc.outbox_look_at_columns(), outbox_cdc.outbox_altered_rows() FROM PUBLIC;
+REVOKE ALL ON FUNCTION outbox_cdc.outbox_audits(), outbox_cdc.outbox_lacks_events(name), outbox_cdc.outbox_lacks_audit(), outbox_cdc.outbox_audited() FROM PUBLIC;
+REVOKE ALL ON FUNCTION outbox_cdc.outbox_release_rows(text[], text), outbox_cdc.outbox_keep_only_copy(text) FROM PUBLIC;
+GRANT EXECUTE ON FUNCTION outbox_cdc.outbox_keep_only_copy(text) TO outbox_cdc;
+GRANT EXECUTE ON FUNCTION outbox_cdc.outbox_letter_limit(int), outbox_cdc.outbox_release_rows(text[], text) TO outbox_cdc;
+GRANT SELECT ON outbox_cdc.outbox_kept_row TO outbox_cdc;
+GRANT EXECUTE ON FUNCTION outbox_cdc.outbox_keep_rows(text[]) TO outbox_cdc, outbox_monitor;
+GRANT EXECUTE ON FUNCTION outbox_cdc.outbox_lacks_audit() TO outbox_monitor;
+GRANT SELECT ON outbox_cdc.outbox_upkeep, outbox_cdc.outbox_kept_row TO outbox_monitor;
+GRANT SELECT, INSERT, UPDATE, DELETE ON outbox_cdc.outbox_presence TO outbox_monitor;
 
 -- Record the columns now instead of at the next maintenance run, so that rows written after an upgrade expire normally.
-DO $$ BEGIN PERFORM public.outbox_look_at_columns(); END $$;
+DO $$ BEGIN PERFORM outbox_cdc.outbox_look_at_columns(); END $$;
 
 -- Record the version last, so that an interrupted script does not count as applied.
 DO $$ BEGIN
-    IF EXISTS (SELECT FROM pg_proc WHERE oid = to_regproc('public.outbox_record_script')
+    IF EXISTS (SELECT FROM pg_proc WHERE oid = to_regproc('outbox_cdc.outbox_record_script')
             AND proowner = to_regrole('outbox_owner') AND has_function_privilege(oid, 'EXECUTE')) THEN
-        CALL public.outbox_record_script('25_upkeep.sql', '0.13.0');
+        CALL outbox_cdc.outbox_record_script('25_upkeep.sql', '0.13.0');
     END IF;
 END $$;
 

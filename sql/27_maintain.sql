@@ -1,6 +1,6 @@
 -- 27  All maintenance in one call, for pg_cron or similar. PostgreSQL 14 to 18. May be applied again at any time.
 --
---   CALL public.outbox_maintain()
+--   CALL outbox_cdc.outbox_maintain()
 --
 -- creates upcoming partitions, deletes expired rows of a plain outbox, seals at most one partition, and drops those
 -- that no slot needs. Each step commits, so call it outside a transaction. It removes only the rows that
@@ -15,7 +15,7 @@
 DO $$ BEGIN PERFORM set_config('outbox_script.path', current_setting('search_path'), false), set_config('outbox_script.local', 'on', true); END $$;
 DO $$ BEGIN PERFORM set_config('search_path', 'pg_catalog, pg_temp', current_setting('outbox_script.local') = 'on'); END $$;
 
-CREATE OR REPLACE PROCEDURE public.outbox_maintain()
+CREATE OR REPLACE PROCEDURE outbox_cdc.outbox_maintain()
 LANGUAGE plpgsql AS $maintain$
 DECLARE
     attempts constant int := 10;
@@ -28,7 +28,7 @@ DECLARE
     unaudited text;
 BEGIN
     BEGIN
-        PERFORM public.outbox_upkeep_begins();
+        PERFORM outbox_cdc.outbox_upkeep_begins();
     EXCEPTION WHEN lock_not_available THEN
         RAISE NOTICE '%', SQLERRM;
         RETURN;
@@ -38,24 +38,24 @@ BEGIN
             again := false;
             CASE step
                 WHEN 'make' THEN
-                    again := EXISTS (SELECT FROM public.outbox_make_partitions());
+                    again := EXISTS (SELECT FROM outbox_cdc.outbox_make_partitions());
                 WHEN 'delete' THEN
                     batch := batch + 1;
-                    again := batch < batches AND (SELECT deleted FROM public.outbox_delete_old())
-                        > (SELECT batch_rows / 2 FROM public.outbox_upkeep); -- half, because a full batch deletes fewer rows if large ones are kept
+                    again := batch < batches AND (SELECT deleted FROM outbox_cdc.outbox_delete_old())
+                        > (SELECT batch_rows / 2 FROM outbox_cdc.outbox_upkeep); -- half, because a full batch deletes fewer rows if large ones are kept
                 WHEN 'close' THEN
-                    candidate := (SELECT closed FROM public.outbox_close_partition());
+                    candidate := (SELECT closed FROM outbox_cdc.outbox_close_partition());
                 WHEN 'detach' THEN
                     IF candidate IS NOT NULL THEN
-                        PERFORM public.outbox_detach_partition(candidate);
+                        PERFORM outbox_cdc.outbox_detach_partition(candidate);
                     END IF;
                 WHEN 'drop' THEN
-                    PERFORM public.outbox_drop_partitions();
+                    PERFORM outbox_cdc.outbox_drop_partitions();
             END CASE;
             attempt := 1;
         EXCEPTION WHEN lock_not_available THEN
             IF step = 'detach' AND attempt = attempts THEN
-                PERFORM public.outbox_note_kept(candidate, 'not sealed: ' || SQLERRM);
+                PERFORM outbox_cdc.outbox_note_kept(candidate, 'not sealed: ' || SQLERRM);
             END IF;
             again := attempt < attempts;
             attempt := attempt % attempts + 1;
@@ -71,21 +71,21 @@ BEGIN
                 WHEN 'detach' THEN 'drop' END;
         END IF;
     END LOOP;
-    unaudited := (SELECT pg_catalog.concat_ws('. ', cause, fix) FROM public.outbox_lacks_audit());
+    unaudited := (SELECT pg_catalog.concat_ws('. ', cause, fix) FROM outbox_cdc.outbox_lacks_audit());
     IF unaudited IS NOT NULL THEN
         RAISE WARNING 'expired rows are kept, because %', unaudited;
     END IF;
 END
 $maintain$;
 
-CALL public.outbox_adopt('{}', ARRAY['public.outbox_maintain()']);
-REVOKE ALL ON PROCEDURE public.outbox_maintain() FROM PUBLIC;
+CALL outbox_cdc.outbox_adopt('{}', ARRAY['outbox_cdc.outbox_maintain()']);
+REVOKE ALL ON PROCEDURE outbox_cdc.outbox_maintain() FROM PUBLIC;
 
 -- Record the version last, so that an interrupted script does not count as applied.
 DO $$ BEGIN
-    IF EXISTS (SELECT FROM pg_proc WHERE oid = to_regproc('public.outbox_record_script')
+    IF EXISTS (SELECT FROM pg_proc WHERE oid = to_regproc('outbox_cdc.outbox_record_script')
             AND proowner = to_regrole('outbox_owner') AND has_function_privilege(oid, 'EXECUTE')) THEN
-        CALL public.outbox_record_script('27_maintain.sql', '0.13.0');
+        CALL outbox_cdc.outbox_record_script('27_maintain.sql', '0.13.0');
     END IF;
 END $$;
 

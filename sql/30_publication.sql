@@ -28,9 +28,9 @@ DO $$ BEGIN PERFORM set_config('search_path', 'pg_catalog, pg_temp', current_set
 -- An omitted setting keeps its installed value. See 15_event_rules.sql.
 DO $$ BEGIN
     PERFORM set_config('outbox_script.installed', '{}', false);
-    IF EXISTS (SELECT FROM pg_proc WHERE oid = to_regproc('public.outbox_installed_settings')
+    IF EXISTS (SELECT FROM pg_proc WHERE oid = to_regproc('outbox_cdc.outbox_installed_settings')
             AND proowner = to_regrole('outbox_owner') AND has_function_privilege(oid, 'EXECUTE')) THEN
-        PERFORM set_config('outbox_script.installed', public.outbox_installed_settings()::text, false);
+        PERFORM set_config('outbox_script.installed', outbox_cdc.outbox_installed_settings()::text, false);
     END IF;
 END $$;
 
@@ -87,8 +87,8 @@ BEGIN
     END IF;
     -- Read the slot registry too, because it still lists dropped publications. An administrator who only adds the guard may lack
     -- SELECT on the registry.
-    IF has_table_privilege(to_regclass('public.outbox_slot'), 'SELECT') THEN
-        registered := ARRAY(SELECT publication_name FROM public.outbox_slot);
+    IF has_table_privilege(to_regclass('outbox_cdc.outbox_slot'), 'SELECT') THEN
+        registered := ARRAY(SELECT publication_name FROM outbox_cdc.outbox_slot);
     END IF;
     SELECT array_agg(DISTINCT n) FILTER (WHERE note NOT LIKE 'resharding: %'),
         array_agg(DISTINCT n) FILTER (WHERE note = 'resharding: prepared'),
@@ -122,7 +122,7 @@ BEGIN
         FROM pg_attribute
         WHERE attrelid = outbox_table AND attnum > 0 AND NOT attisdropped
           AND attgenerated = '' AND attname <> 'created_at'
-          AND NOT (attname IN ('seq', 'published_at', 'attempts') AND to_regclass('public.outbox_shard') IS NOT NULL);
+          AND NOT (attname IN ('seq', 'published_at', 'attempts') AND to_regclass('outbox_cdc.outbox_shard') IS NOT NULL);
     END IF;
 
     FOR shard IN 1..shards LOOP
@@ -205,8 +205,8 @@ BEGIN
             membership := NULL;
         END IF;
         IF current_list <> wanted_list OR membership IS NULL THEN
-            unchanged := ARRAY(SELECT slot_name FROM public.outbox_slot WHERE publication_name = publication
-                AND membership IS NOT NULL AND NOT public.outbox_publication_changed(publication, compared_xid));
+            unchanged := ARRAY(SELECT slot_name FROM outbox_cdc.outbox_slot WHERE publication_name = publication
+                AND membership IS NOT NULL AND NOT outbox_cdc.outbox_publication_changed(publication, compared_xid));
             -- SET TABLE would remove the other tables. Decoding sees both statements at once, at their commit.
             IF shared AND EXISTS (SELECT FROM pg_publication_rel WHERE prpubid = existing.oid AND prrelid = outbox_table) THEN
                 PERFORM set_config('outbox.allow_publication_drop', 'on', true);
@@ -216,7 +216,7 @@ BEGIN
             EXECUTE format('ALTER PUBLICATION %I %s TABLE %s %s %s', publication, CASE WHEN shared THEN 'ADD' ELSE 'SET' END,
                 outbox_table, wanted_list, 'WHERE (' || row_filter || ')');
             -- A new column list omits no row, and so needs no comparison.
-            UPDATE public.outbox_slot SET compared_xid = pg_current_xact_id()::text::bigint + 1 WHERE slot_name = ANY (unchanged);
+            UPDATE outbox_cdc.outbox_slot SET compared_xid = pg_current_xact_id()::text::bigint + 1 WHERE slot_name = ANY (unchanged);
         END IF;
     END LOOP;
 END
@@ -275,27 +275,30 @@ BEGIN
     END IF;
 END
 $source$;
-    guard constant regprocedure := to_regprocedure('public.outbox_guard_publication()');
+    -- Before 0.13.0 it was beside the outbox, and only its owner can move it.
+    guards constant regprocedure[] := ARRAY(SELECT oid FROM pg_proc WHERE prorettype = 'event_trigger'::regtype
+        AND proname = (parse_ident('outbox_cdc.outbox_guard_publication'))[2]
+        AND pronamespace IN (to_regnamespace('public'), to_regnamespace('outbox_cdc')));
 BEGIN
     IF lower(current_setting('outbox.replication', true)) = 'off' THEN
         RETURN;
     END IF;
     IF EXISTS (SELECT FROM pg_event_trigger t JOIN pg_proc f ON f.oid = t.evtfoid
-            WHERE f.oid = guard AND f.proowner = t.evtowner AND t.evtenabled = 'A'
+            WHERE f.oid = to_regproc('outbox_cdc.outbox_guard_publication') AND f.proowner = t.evtowner AND t.evtenabled = 'A'
               -- Ignore comment lines, so that an upgrade needs an administrator only if the code has changed.
               AND regexp_replace(f.prosrc, '(?n)^ *--.*\n', '', 'g') = regexp_replace(source, '(?n)^ *--.*\n', '', 'g')) THEN
         RETURN;
     END IF;
     -- Drop and recreate, because CREATE OR REPLACE would keep the owner of a function that another role created.
-    IF guard IS NOT NULL THEN
+    IF guards <> '{}' THEN
         IF EXISTS (SELECT FROM pg_event_trigger WHERE evtname = 'outbox_guard_publication') THEN
             DROP EVENT TRIGGER outbox_guard_publication;
         END IF;
-        DROP FUNCTION public.outbox_guard_publication();
+        EXECUTE 'DROP FUNCTION ' || array_to_string(guards, ', ');
     END IF;
-    EXECUTE format('CREATE FUNCTION public.outbox_guard_publication() RETURNS event_trigger LANGUAGE plpgsql '
+    EXECUTE format('CREATE FUNCTION outbox_cdc.outbox_guard_publication() RETURNS event_trigger LANGUAGE plpgsql '
         'SET search_path = pg_catalog, pg_temp AS %L', source);
-    CREATE EVENT TRIGGER outbox_guard_publication ON sql_drop EXECUTE FUNCTION public.outbox_guard_publication();
+    CREATE EVENT TRIGGER outbox_guard_publication ON sql_drop EXECUTE FUNCTION outbox_cdc.outbox_guard_publication();
     -- Tools that load data set session_replication_role, which silences other triggers.
     ALTER EVENT TRIGGER outbox_guard_publication ENABLE ALWAYS;
 -- Catch the error instead of checking rolsuper, because managed services let other administrators create event triggers.
@@ -309,10 +312,10 @@ $guard$;
 
 -- Record the version last, so that an interrupted script does not count as applied.
 DO $$ BEGIN
-    IF EXISTS (SELECT FROM pg_proc WHERE oid = to_regproc('public.outbox_record_script')
+    IF EXISTS (SELECT FROM pg_proc WHERE oid = to_regproc('outbox_cdc.outbox_record_script')
             AND proowner = to_regrole('outbox_owner') AND has_function_privilege(oid, 'EXECUTE'))
             AND lower(current_setting('outbox.replication', true)) IS DISTINCT FROM 'off' THEN
-        CALL public.outbox_record_script('30_publication.sql', '0.13.0', jsonb_build_object(
+        CALL outbox_cdc.outbox_record_script('30_publication.sql', '0.13.0', jsonb_build_object(
             'publication_name', current_setting('outbox.publication_name', true),
             'publish_created_at', current_setting('outbox.publish_created_at', true)));
     END IF;

@@ -23,9 +23,9 @@ DO $$ BEGIN PERFORM set_config('search_path', 'pg_catalog, pg_temp', current_set
 -- An omitted setting keeps its installed value. See 15_event_rules.sql.
 DO $$ BEGIN
     PERFORM set_config('outbox_script.installed', '{}', false);
-    IF EXISTS (SELECT FROM pg_proc WHERE oid = to_regproc('public.outbox_installed_settings')
+    IF EXISTS (SELECT FROM pg_proc WHERE oid = to_regproc('outbox_cdc.outbox_installed_settings')
             AND proowner = to_regrole('outbox_owner') AND has_function_privilege(oid, 'EXECUTE')) THEN
-        PERFORM set_config('outbox_script.installed', public.outbox_installed_settings()::text, false);
+        PERFORM set_config('outbox_script.installed', outbox_cdc.outbox_installed_settings()::text, false);
     END IF;
 END $$;
 
@@ -65,11 +65,11 @@ BEGIN
         RAISE EXCEPTION 'setting outbox.existing_rows is "%" and outbox.writers_lock is "%"', coalesce(existing_rows, ''), writers_lock
             USING ERRCODE = 'invalid_parameter_value', HINT = 'The first may be publish or delivered, the second on or off.';
     END IF;
-    IF to_regclass('public.outbox_slot') IS NULL THEN
-        RAISE EXCEPTION 'table public.outbox_slot does not exist in database %', current_database()
+    IF to_regclass('outbox_cdc.outbox_slot') IS NULL THEN
+        RAISE EXCEPTION 'table outbox_cdc.outbox_slot does not exist in database %', current_database()
             USING ERRCODE = 'undefined_table', HINT = 'Apply 20_outbox.sql first.';
     END IF;
-    IF existing_rows = 'publish' AND NOT has_table_privilege('public.outbox_slot', 'INSERT') THEN
+    IF existing_rows = 'publish' AND NOT has_table_privilege('outbox_cdc.outbox_slot', 'INSERT') THEN
         RAISE EXCEPTION 'role % cannot record that the existing rows are to be published', current_user
             USING ERRCODE = 'insufficient_privilege', HINT = 'Apply this script as a member of outbox_owner with REPLICATION.';
     END IF;
@@ -123,8 +123,8 @@ BEGIN
             CONTINUE;
         END IF;
 
-        IF EXISTS (SELECT FROM public.outbox_slot WHERE slot_name = slot) THEN
-            RAISE EXCEPTION 'slot % is registered in public.outbox_slot and does not exist', slot
+        IF EXISTS (SELECT FROM outbox_cdc.outbox_slot WHERE slot_name = slot) THEN
+            RAISE EXCEPTION 'slot % is registered in outbox_cdc.outbox_slot and does not exist', slot
                 USING ERRCODE = 'object_not_in_prerequisite_state',
                       DETAIL = 'Events that it had not delivered are still in the outbox. A new slot would not see them.',
                       HINT = 'See "When a slot is lost or gone" in sql/README.md.';
@@ -136,7 +136,7 @@ BEGIN
                           'For tests that publish nothing, SET outbox.replication = off.';
         END IF;
         -- The installed settings still name the slot while a manual recovery or a major upgrade has unregistered it.
-        IF NOT replays_in_order AND installed ->> 'slot_name' IS NULL AND NOT EXISTS (SELECT FROM public.outbox_slot) THEN
+        IF NOT replays_in_order AND installed ->> 'slot_name' IS NULL AND NOT EXISTS (SELECT FROM outbox_cdc.outbox_slot) THEN
             RAISE EXCEPTION 'track_commit_timestamp is off, so a replay could reorder the events of an aggregate'
                 USING ERRCODE = 'object_not_in_prerequisite_state', HINT = needs_timestamps;
         END IF;
@@ -162,7 +162,7 @@ BEGIN
         CONTINUE WHEN existing_rows = 'delivered'
             OR EXISTS (SELECT FROM pg_publication WHERE pubname = publication AND obj_description(oid, 'pg_publication') = 'resharding: prepared')
             OR EXISTS (SELECT FROM pg_attribute WHERE attrelid = 'public.outbox'::regclass AND attname = 'published_at' AND NOT atthasdef
-                AND to_regclass('public.outbox_shard') IS NOT NULL);
+                AND to_regclass('outbox_cdc.outbox_shard') IS NOT NULL);
         -- Look only now, since rows can be committed while the creation waits. A rollback would not drop the slot.
         BEGIN
             IF has_table_privilege('public.outbox', 'SELECT') AND NOT row_security_active('public.outbox') THEN
@@ -186,7 +186,7 @@ BEGIN
     -- Register the slots with a gap before them. The task then delivers nothing, and retention deletes nothing, until a recovery.
     -- This follows the loop, because a transaction that has written can create no slot.
     IF publish THEN
-        INSERT INTO public.outbox_slot (slot_name, publication_name, registered_lsn, owes_events)
+        INSERT INTO outbox_cdc.outbox_slot (slot_name, publication_name, registered_lsn, owes_events)
         SELECT key, value, '0/1', true FROM jsonb_each_text(pipeline) ON CONFLICT DO NOTHING;
         RAISE WARNING 'To publish the existing rows, deploy the connector and run outboxctl slot recover. Until then, the task fails with OFFSET_GAP.';
     END IF;

@@ -20,9 +20,9 @@ DO $$ BEGIN PERFORM set_config('search_path', 'pg_catalog, pg_temp', current_set
 -- An omitted setting keeps its installed value. See 15_event_rules.sql.
 DO $$ BEGIN
     PERFORM set_config('outbox_script.installed', '{}', false);
-    IF EXISTS (SELECT FROM pg_proc WHERE oid = to_regproc('public.outbox_installed_settings')
+    IF EXISTS (SELECT FROM pg_proc WHERE oid = to_regproc('outbox_cdc.outbox_installed_settings')
             AND proowner = to_regrole('outbox_owner') AND has_function_privilege(oid, 'EXECUTE')) THEN
-        PERFORM set_config('outbox_script.installed', public.outbox_installed_settings()::text, false);
+        PERFORM set_config('outbox_script.installed', outbox_cdc.outbox_installed_settings()::text, false);
     END IF;
 END $$;
 
@@ -34,7 +34,7 @@ DECLARE
     existing record;
     problem text;
 BEGIN
-    IF lower(current_setting('outbox.replication', true)) = 'off' AND NOT EXISTS (SELECT FROM public.outbox_slot) THEN
+    IF lower(current_setting('outbox.replication', true)) = 'off' AND NOT EXISTS (SELECT FROM outbox_cdc.outbox_slot) THEN
         RAISE WARNING 'outbox.replication is off: no connector will publish the events in public.outbox';
         RETURN;
     END IF;
@@ -62,16 +62,16 @@ BEGIN
                       HINT = 'Apply 40_slot.sql first. Events written before the slot exists are never published.';
         END IF;
 
-        INSERT INTO public.outbox_slot AS registered (slot_name, publication_name, registered_lsn)
+        INSERT INTO outbox_cdc.outbox_slot AS registered (slot_name, publication_name, registered_lsn)
         VALUES (slot, publication, existing.confirmed_flush_lsn)
         ON CONFLICT (slot_name) DO UPDATE SET publication_name = excluded.publication_name
             WHERE registered.publication_name <> excluded.publication_name;
 
         -- A new shard inherits first_registered_at from the pipeline's earlier slots, because it takes over their rows. The
         -- column may be missing, since a manual recovery can precede the upgrade of 20_outbox.sql.
-        IF FOUND AND EXISTS (SELECT FROM pg_attribute WHERE attrelid = 'public.outbox_slot'::regclass AND attname = 'first_registered_at') THEN
-            UPDATE public.outbox_slot SET first_registered_at = (
-                SELECT min(first_registered_at) FROM public.outbox_slot
+        IF FOUND AND EXISTS (SELECT FROM pg_attribute WHERE attrelid = 'outbox_cdc.outbox_slot'::regclass AND attname = 'first_registered_at') THEN
+            UPDATE outbox_cdc.outbox_slot SET first_registered_at = (
+                SELECT min(first_registered_at) FROM outbox_cdc.outbox_slot
                 WHERE regexp_replace(slot_name, '_[0-9]+_of_[0-9]+$', '') = regexp_replace(slot, '_[0-9]+_of_[0-9]+$', ''))
             WHERE slot_name = slot;
         END IF;
@@ -88,7 +88,7 @@ BEGIN
             USING ERRCODE = 'invalid_parameter_value', HINT = 'Use on or off.';
     ELSIF lower(wanted) = 'on' THEN
         -- Debezium's JDBC store rewrites the whole table, so each pipeline needs its own.
-        CREATE TABLE IF NOT EXISTS public.outbox_server_offset (
+        CREATE TABLE IF NOT EXISTS outbox_cdc.outbox_server_offset (
             id                text      PRIMARY KEY,
             offset_key        text,
             offset_val        text,
@@ -96,22 +96,22 @@ BEGIN
             record_insert_seq int       NOT NULL
         );
         -- Commenting on the column also stops the script if an unrelated table has the name of the offset table.
-        COMMENT ON COLUMN public.outbox_server_offset.offset_val IS 'How far Debezium Server has delivered.';
-        CALL public.outbox_adopt(ARRAY['public.outbox_server_offset'], '{}');
-        GRANT SELECT, INSERT, DELETE ON public.outbox_server_offset TO outbox_cdc;
+        COMMENT ON COLUMN outbox_cdc.outbox_server_offset.offset_val IS 'How far Debezium Server has delivered.';
+        CALL outbox_cdc.outbox_adopt(ARRAY['outbox_cdc.outbox_server_offset'], '{}');
+        GRANT SELECT, INSERT, DELETE ON outbox_cdc.outbox_server_offset TO outbox_cdc;
     END IF;
 END
 $offsets$;
 
-GRANT SELECT ON public.outbox_slot TO outbox_cdc, outbox_monitor;
+GRANT SELECT ON outbox_cdc.outbox_slot TO outbox_cdc, outbox_monitor;
 GRANT INSERT ON public.outbox TO outbox_writer;
 GRANT SELECT (id, aggregate_type, aggregate_id, created_at, xmin, xmax, cmin) ON public.outbox TO outbox_monitor;
 
 -- Record the version last, so that an interrupted script does not count as applied.
 DO $$ BEGIN
-    IF EXISTS (SELECT FROM pg_proc WHERE oid = to_regproc('public.outbox_record_script')
+    IF EXISTS (SELECT FROM pg_proc WHERE oid = to_regproc('outbox_cdc.outbox_record_script')
             AND proowner = to_regrole('outbox_owner') AND has_function_privilege(oid, 'EXECUTE')) THEN
-        CALL public.outbox_record_script('50_grants.sql', '0.13.0', jsonb_build_object(
+        CALL outbox_cdc.outbox_record_script('50_grants.sql', '0.13.0', jsonb_build_object(
             'slot_failover', current_setting('outbox.slot_failover', true), 'writers_lock', current_setting('outbox.writers_lock', true)));
     END IF;
 END $$;

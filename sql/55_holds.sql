@@ -16,10 +16,10 @@ DO $$ BEGIN PERFORM set_config('search_path', 'pg_catalog, pg_temp', current_set
 
 DO $held$
 BEGIN
-    IF to_regclass('public.outbox_held') IS NOT NULL THEN
+    IF to_regclass('outbox_cdc.outbox_held') IS NOT NULL THEN
         RETURN;
     END IF;
-    CREATE TABLE public.outbox_held (
+    CREATE TABLE outbox_cdc.outbox_held (
         entry          bigint      GENERATED ALWAYS AS IDENTITY PRIMARY KEY,
         slot_name      text        NOT NULL, -- empty for the polling relay
         hold_key       uuid        NOT NULL, -- a digest of aggregate_id, which can be too long for an index
@@ -35,17 +35,17 @@ BEGIN
         schema_id      uuid,
         change         bytea                 -- a follower's change record
     );
-    CREATE INDEX ON public.outbox_held (hold_key, slot_name, aggregate_type, place) WHERE removed_step IS NULL;
-    CREATE INDEX ON public.outbox_held (hold_key) WHERE reason IS NOT NULL;
-    CREATE INDEX ON public.outbox_held (removed_step) WHERE removed_step IS NOT NULL;
-    CREATE INDEX ON public.outbox_held USING hash (event_id);
+    CREATE INDEX ON outbox_cdc.outbox_held (hold_key, slot_name, aggregate_type, place) WHERE removed_step IS NULL;
+    CREATE INDEX ON outbox_cdc.outbox_held (hold_key) WHERE reason IS NOT NULL;
+    CREATE INDEX ON outbox_cdc.outbox_held (removed_step) WHERE removed_step IS NOT NULL;
+    CREATE INDEX ON outbox_cdc.outbox_held USING hash (event_id);
 
-    CREATE TABLE public.outbox_hold_schema (
+    CREATE TABLE outbox_cdc.outbox_hold_schema (
         schema_id  uuid  PRIMARY KEY,
         definition bytea NOT NULL
     );
 
-    CREATE TABLE public.outbox_hold_reader (
+    CREATE TABLE outbox_cdc.outbox_hold_reader (
         slot_name      text   PRIMARY KEY,
         first_step     bigint NOT NULL DEFAULT 0, -- the current stream's first step; fences earlier tasks
         start_lsn      bigint NOT NULL DEFAULT 0, -- where that stream started
@@ -55,39 +55,39 @@ BEGIN
         undone_before  bigint NOT NULL DEFAULT 0
     );
 
-    CREATE TABLE public.outbox_hold_decision (
+    CREATE TABLE outbox_cdc.outbox_hold_decision (
         decision     bigint      GENERATED ALWAYS AS IDENTITY PRIMARY KEY,
         event_id     text        NOT NULL,
         source_lsn   text        NOT NULL,
         new_event_id text, -- set if the event was redriven under this id instead of discarded
         decided_at   timestamptz NOT NULL DEFAULT now()
     );
-    CREATE INDEX ON public.outbox_hold_decision USING hash (event_id);
+    CREATE INDEX ON outbox_cdc.outbox_hold_decision USING hash (event_id);
 
-    CREATE VIEW public.outbox_waiting AS
+    CREATE VIEW outbox_cdc.outbox_waiting AS
     SELECT slot_name, aggregate_type, aggregate_id, place, event_id, source_lsn, reason, held_at,
         removed_step IS NOT NULL AS releasing -- sent, but not yet known to be in Kafka
-    FROM public.outbox_held WHERE removed_step IS NULL OR reason IS NULL;
+    FROM outbox_cdc.outbox_held WHERE removed_step IS NULL OR reason IS NULL;
 
-    COMMENT ON TABLE public.outbox_held IS 'Undelivered events, with their payloads. Deleting a row loses its event.';
-    COMMENT ON VIEW public.outbox_waiting IS 'Dead letters that hold an aggregate (with a reason), and their followers.';
+    COMMENT ON TABLE outbox_cdc.outbox_held IS 'Undelivered events, with their payloads. Deleting a row loses its event.';
+    COMMENT ON VIEW outbox_cdc.outbox_waiting IS 'Dead letters that hold an aggregate (with a reason), and their followers.';
 END
 $held$;
 
-CALL public.outbox_adopt(ARRAY['public.outbox_held', 'public.outbox_hold_schema', 'public.outbox_hold_reader',
-    'public.outbox_hold_decision', 'public.outbox_waiting'], '{}');
+CALL outbox_cdc.outbox_adopt(ARRAY['outbox_cdc.outbox_held', 'outbox_cdc.outbox_hold_schema', 'outbox_cdc.outbox_hold_reader',
+    'outbox_cdc.outbox_hold_decision', 'outbox_cdc.outbox_waiting'], '{}');
 
-GRANT SELECT, INSERT, UPDATE, DELETE ON public.outbox_held TO outbox_cdc;
-GRANT SELECT, INSERT, UPDATE ON public.outbox_hold_reader TO outbox_cdc;
-GRANT SELECT, INSERT ON public.outbox_hold_schema TO outbox_cdc;
-GRANT SELECT ON public.outbox_hold_decision TO outbox_cdc;
-GRANT SELECT ON public.outbox_waiting TO outbox_cdc, outbox_monitor;
+GRANT SELECT, INSERT, UPDATE, DELETE ON outbox_cdc.outbox_held TO outbox_cdc;
+GRANT SELECT, INSERT, UPDATE ON outbox_cdc.outbox_hold_reader TO outbox_cdc;
+GRANT SELECT, INSERT ON outbox_cdc.outbox_hold_schema TO outbox_cdc;
+GRANT SELECT ON outbox_cdc.outbox_hold_decision TO outbox_cdc;
+GRANT SELECT ON outbox_cdc.outbox_waiting TO outbox_cdc, outbox_monitor;
 
 -- Record the version last, so that an interrupted script does not count as applied.
 DO $$ BEGIN
-    IF EXISTS (SELECT FROM pg_proc WHERE oid = to_regproc('public.outbox_record_script')
+    IF EXISTS (SELECT FROM pg_proc WHERE oid = to_regproc('outbox_cdc.outbox_record_script')
             AND proowner = to_regrole('outbox_owner') AND has_function_privilege(oid, 'EXECUTE')) THEN
-        CALL public.outbox_record_script('55_holds.sql', '0.13.0');
+        CALL outbox_cdc.outbox_record_script('55_holds.sql', '0.13.0');
     END IF;
 END $$;
 

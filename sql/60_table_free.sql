@@ -22,9 +22,9 @@ DO $$ BEGIN PERFORM set_config('search_path', 'pg_catalog, pg_temp', current_set
 -- An omitted setting keeps its installed value. See 15_event_rules.sql.
 DO $$ BEGIN
     PERFORM set_config('outbox_script.installed', '{}', false);
-    IF EXISTS (SELECT FROM pg_proc WHERE oid = to_regproc('public.outbox_installed_settings')
+    IF EXISTS (SELECT FROM pg_proc WHERE oid = to_regproc('outbox_cdc.outbox_installed_settings')
             AND proowner = to_regrole('outbox_owner') AND has_function_privilege(oid, 'EXECUTE')) THEN
-        PERFORM set_config('outbox_script.installed', public.outbox_installed_settings()::text, false);
+        PERFORM set_config('outbox_script.installed', outbox_cdc.outbox_installed_settings()::text, false);
     END IF;
 END $$;
 
@@ -96,7 +96,7 @@ BEGIN
                 RAISE EXCEPTION 'cannot emit the event: %% is NULL', missing USING ERRCODE = 'check_violation';
             END IF;
             -- Disable the record size rule here, because the message size is checked below.
-            PERFORM public.outbox_event_is_legal(
+            PERFORM outbox_cdc.outbox_event_is_legal(
                 aggregate_type, aggregate_id, event_type, payload, headers, %3$s, 2147483647, false);
             content := convert_to(json_build_object(
                 'id', id, 'aggregate_type', aggregate_type, 'aggregate_id', aggregate_id,
@@ -124,10 +124,10 @@ $table_free$;
 
 -- Record the version last, so that an interrupted script does not count as applied.
 DO $$ BEGIN
-    IF EXISTS (SELECT FROM pg_proc WHERE oid = to_regproc('public.outbox_record_script')
+    IF EXISTS (SELECT FROM pg_proc WHERE oid = to_regproc('outbox_cdc.outbox_record_script')
             AND proowner = to_regrole('outbox_owner') AND has_function_privilege(oid, 'EXECUTE'))
             AND lower(current_setting('outbox.table_free', true)) IS DISTINCT FROM 'off' THEN
-        CALL public.outbox_record_script('60_table_free.sql', '0.13.0');
+        CALL outbox_cdc.outbox_record_script('60_table_free.sql', '0.13.0');
     END IF;
 END $$;
 

@@ -9,7 +9,7 @@
 --                        and kafka_topics identify the cluster that the events go to
 --   outbox_relay_topic   the topics that events went to; retention keeps the rows of a lost one
 --   outbox_kept_row      events with an unresolved dead letter, whose rows retention keeps
---   public.outbox_relay  running instances, which divide the shards among themselves
+--   outbox_cdc.outbox_relay  running instances, which divide the shards among themselves
 --   outbox_relay, role   LOGIN: reads the outbox, marks its rows and, while it is the publisher, deletes them; cannot insert
 --
 -- This script also grants INSERT to writers. Events wait in the table until a relay runs.
@@ -34,9 +34,9 @@ DO $$ BEGIN PERFORM set_config('search_path', 'pg_catalog, pg_temp', current_set
 -- An omitted setting keeps its installed value. See 15_event_rules.sql.
 DO $$ BEGIN
     PERFORM set_config('outbox_script.installed', '{}', false);
-    IF EXISTS (SELECT FROM pg_proc WHERE oid = to_regproc('public.outbox_installed_settings')
+    IF EXISTS (SELECT FROM pg_proc WHERE oid = to_regproc('outbox_cdc.outbox_installed_settings')
             AND proowner = to_regrole('outbox_owner') AND has_function_privilege(oid, 'EXECUTE')) THEN
-        PERFORM set_config('outbox_script.installed', public.outbox_installed_settings()::text, false);
+        PERFORM set_config('outbox_script.installed', outbox_cdc.outbox_installed_settings()::text, false);
     END IF;
 END $$;
 
@@ -82,7 +82,7 @@ BEGIN
         CREATE ROLE outbox_relay LOGIN;
     END IF;
     -- Grant CONNECT only at the first installation, so that reapplying this script does not undo a REVOKE.
-    IF to_regclass('public.outbox_shard') IS NULL
+    IF to_regclass('outbox_cdc.outbox_shard') IS NULL
             AND NOT has_database_privilege('outbox_relay', current_database(), 'CONNECT') THEN
         EXECUTE format('GRANT CONNECT ON DATABASE %I TO outbox_relay', current_database());
     END IF;
@@ -91,12 +91,12 @@ BEGIN
     FROM (VALUES
         (1, 'seq', 'seq bigint'),
         (2, 'published_at', 'published_at timestamptz'
-            || CASE WHEN EXISTS (SELECT FROM public.outbox_slot) THEN ' DEFAULT now()' ELSE '' END),
+            || CASE WHEN EXISTS (SELECT FROM outbox_cdc.outbox_slot) THEN ' DEFAULT now()' ELSE '' END),
         (3, 'attempts', 'attempts int NOT NULL DEFAULT 0')) AS wanted (place, name, definition)
     WHERE NOT EXISTS (SELECT FROM pg_attribute a WHERE a.attrelid = outbox AND a.attname = wanted.name
         AND NOT a.attisdropped);
     IF missing IS NOT NULL THEN
-        PERFORM public.outbox_lock();
+        PERFORM outbox_cdc.outbox_lock();
         EXECUTE 'ALTER TABLE public.outbox ' || missing;
     END IF;
     IF unnumbered THEN
@@ -131,7 +131,7 @@ BEGIN
                   HINT = 'Rename them, then apply this script again.';
     END IF;
 
-    CREATE TABLE IF NOT EXISTS public.outbox_shard (
+    CREATE TABLE IF NOT EXISTS outbox_cdc.outbox_shard (
         shard        int         PRIMARY KEY,
         owner        text,
         epoch        bigint      NOT NULL DEFAULT 0,
@@ -140,53 +140,53 @@ BEGIN
     );
     -- Identifies the last batch with dead letters, so that a relay recognizes it even after a redrive has replaced some
     -- of its rows.
-    IF NOT EXISTS (SELECT FROM pg_attribute WHERE attrelid = 'public.outbox_shard'::regclass AND attname = 'letter_batch') THEN
-        ALTER TABLE public.outbox_shard ADD COLUMN letter_batch text;
+    IF NOT EXISTS (SELECT FROM pg_attribute WHERE attrelid = 'outbox_cdc.outbox_shard'::regclass AND attname = 'letter_batch') THEN
+        ALTER TABLE outbox_cdc.outbox_shard ADD COLUMN letter_batch text;
     END IF;
     -- letters_since is when a relay began to record its dead letters. Retention keeps earlier rows above
     -- large_row_bytes, because a dead letter may have omitted their payload.
-    IF NOT EXISTS (SELECT FROM pg_attribute WHERE attrelid = 'public.outbox_shard'::regclass AND attname = 'letters_since') THEN
-        ALTER TABLE public.outbox_shard ADD COLUMN letters_since timestamptz, ADD COLUMN large_row_bytes bigint;
+    IF NOT EXISTS (SELECT FROM pg_attribute WHERE attrelid = 'outbox_cdc.outbox_shard'::regclass AND attname = 'letters_since') THEN
+        ALTER TABLE outbox_cdc.outbox_shard ADD COLUMN letters_since timestamptz, ADD COLUMN large_row_bytes bigint;
     END IF;
     -- The first relay records its Kafka cluster in the row of shard 0, and relays with another cluster publish nothing.
-    IF NOT EXISTS (SELECT FROM pg_attribute WHERE attrelid = 'public.outbox_shard'::regclass AND attname = 'kafka_cluster') THEN
-        ALTER TABLE public.outbox_shard ADD COLUMN kafka_cluster text;
+    IF NOT EXISTS (SELECT FROM pg_attribute WHERE attrelid = 'outbox_cdc.outbox_shard'::regclass AND attname = 'kafka_cluster') THEN
+        ALTER TABLE outbox_cdc.outbox_shard ADD COLUMN kafka_cluster text;
     END IF;
     -- Clusters can have the same id, so it also records a topic's. installation is part of its transactional ids, so that the
     -- relays of different outboxes do not fence each other.
-    IF NOT EXISTS (SELECT FROM pg_attribute WHERE attrelid = 'public.outbox_shard'::regclass AND attname = 'installation') THEN
-        ALTER TABLE public.outbox_shard ADD COLUMN IF NOT EXISTS kafka_topics jsonb, ADD COLUMN installation text;
+    IF NOT EXISTS (SELECT FROM pg_attribute WHERE attrelid = 'outbox_cdc.outbox_shard'::regclass AND attname = 'installation') THEN
+        ALTER TABLE outbox_cdc.outbox_shard ADD COLUMN IF NOT EXISTS kafka_topics jsonb, ADD COLUMN installation text;
     END IF;
     -- The same objects as in 25_upkeep.sql, so that the relay does not depend on that script.
-    IF to_regclass('public.outbox_kept_row') IS NULL THEN
-        CREATE TABLE public.outbox_kept_row (
+    IF to_regclass('outbox_cdc.outbox_kept_row') IS NULL THEN
+        CREATE TABLE outbox_cdc.outbox_kept_row (
             event_id text        PRIMARY KEY,
             kept_at  timestamptz NOT NULL DEFAULT clock_timestamp()
         );
-        CREATE OR REPLACE FUNCTION public.outbox_keep_rows(event_ids text[]) RETURNS void
+        CREATE OR REPLACE FUNCTION outbox_cdc.outbox_keep_rows(event_ids text[]) RETURNS void
         LANGUAGE sql SECURITY DEFINER SET search_path = pg_catalog, pg_temp AS $rows$
-            INSERT INTO public.outbox_kept_row (event_id)
+            INSERT INTO outbox_cdc.outbox_kept_row (event_id)
             SELECT DISTINCT id FROM unnest(event_ids) AS id WHERE octet_length(id) BETWEEN 1 AND 2000 ORDER BY id
             ON CONFLICT (event_id) DO UPDATE SET kept_at = excluded.kept_at
         $rows$;
-        CALL public.outbox_adopt(ARRAY['public.outbox_kept_row'], ARRAY['public.outbox_keep_rows(text[])']);
-        REVOKE ALL ON FUNCTION public.outbox_keep_rows(text[]) FROM PUBLIC;
+        CALL outbox_cdc.outbox_adopt(ARRAY['outbox_cdc.outbox_kept_row'], ARRAY['outbox_cdc.outbox_keep_rows(text[])']);
+        REVOKE ALL ON FUNCTION outbox_cdc.outbox_keep_rows(text[]) FROM PUBLIC;
     END IF;
-    GRANT EXECUTE ON FUNCTION public.outbox_keep_rows(text[]) TO outbox_relay, outbox_monitor;
-    IF to_regproc('public.outbox_keep_only_copy') IS NOT NULL THEN
-        GRANT EXECUTE ON FUNCTION public.outbox_keep_only_copy(text) TO outbox_relay;
+    GRANT EXECUTE ON FUNCTION outbox_cdc.outbox_keep_rows(text[]) TO outbox_relay, outbox_monitor;
+    IF to_regproc('outbox_cdc.outbox_keep_only_copy') IS NOT NULL THEN
+        GRANT EXECUTE ON FUNCTION outbox_cdc.outbox_keep_only_copy(text) TO outbox_relay;
     END IF;
-    GRANT SELECT ON public.outbox_kept_row TO outbox_relay, outbox_monitor;
-    IF to_regclass('public.outbox_hold_decision') IS NOT NULL THEN
-        GRANT SELECT, INSERT, UPDATE, DELETE ON public.outbox_held TO outbox_relay;
-        GRANT SELECT, DELETE ON public.outbox_hold_decision TO outbox_relay;
+    GRANT SELECT ON outbox_cdc.outbox_kept_row TO outbox_relay, outbox_monitor;
+    IF to_regclass('outbox_cdc.outbox_hold_decision') IS NOT NULL THEN
+        GRANT SELECT, INSERT, UPDATE, DELETE ON outbox_cdc.outbox_held TO outbox_relay;
+        GRANT SELECT, DELETE ON outbox_cdc.outbox_hold_decision TO outbox_relay;
     END IF;
-    CREATE TABLE IF NOT EXISTS public.outbox_relay (
+    CREATE TABLE IF NOT EXISTS outbox_cdc.outbox_relay (
         instance    text        PRIMARY KEY,
         alive_until timestamptz NOT NULL
     );
     -- A recreated topic has another id. lost_at is when a relay noticed that Kafka no longer has the recorded one.
-    CREATE TABLE IF NOT EXISTS public.outbox_relay_topic (
+    CREATE TABLE IF NOT EXISTS outbox_cdc.outbox_relay_topic (
         topic          text NOT NULL,
         aggregate_type text NOT NULL,
         topic_id       text NOT NULL,
@@ -195,18 +195,18 @@ BEGIN
         PRIMARY KEY (topic, aggregate_type, topic_id)
     );
     -- By partition, the offset after the last acknowledged record. A topic that Kafka truncates before it is lost too.
-    IF NOT EXISTS (SELECT FROM pg_attribute WHERE attrelid = 'public.outbox_relay_topic'::regclass AND attname = 'end_offsets') THEN
-        ALTER TABLE public.outbox_relay_topic ADD COLUMN end_offsets jsonb NOT NULL DEFAULT '{}';
+    IF NOT EXISTS (SELECT FROM pg_attribute WHERE attrelid = 'outbox_cdc.outbox_relay_topic'::regclass AND attname = 'end_offsets') THEN
+        ALTER TABLE outbox_cdc.outbox_relay_topic ADD COLUMN end_offsets jsonb NOT NULL DEFAULT '{}';
     END IF;
-    SELECT count(*) INTO shards FROM public.outbox_shard;
+    SELECT count(*) INTO shards FROM outbox_cdc.outbox_shard;
     IF shards = 0 THEN
         shards := coalesce(shards_setting, '4')::int;
-        INSERT INTO public.outbox_shard (shard) SELECT generate_series(0, shards - 1);
+        INSERT INTO outbox_cdc.outbox_shard (shard) SELECT generate_series(0, shards - 1);
     ELSIF shards <> shards_setting::int THEN
         RAISE EXCEPTION 'setting outbox.polling_shards is "%" and the outbox has % shards', shards_setting, shards
             USING ERRCODE = 'object_not_in_prerequisite_state',
                   HINT = 'Omit the setting. To change it, stop all relays gracefully, run '
-                      'DELETE FROM public.outbox_shard; DROP INDEX public.outbox_unpublished; then apply this again.';
+                      'DELETE FROM outbox_cdc.outbox_shard; DROP INDEX public.outbox_unpublished; then apply this again.';
     END IF;
 END
 $polling$;
@@ -228,23 +228,23 @@ BEGIN
     -- Returns an event's shard. A NULL aggregate_id, which the constraints normally reject, also gets one, so that its
     -- row becomes a dead letter. The argument types match exactly, so that no function of the same name in public is
     -- preferred.
-    CREATE OR REPLACE FUNCTION public.outbox_shard_of(aggregate_id text, shards int) RETURNS int
+    CREATE OR REPLACE FUNCTION outbox_cdc.outbox_shard_of(aggregate_id text, shards int) RETURNS int
     LANGUAGE sql IMMUTABLE PARALLEL SAFE AS $shard$
         SELECT ((hashtextextended(coalesce(aggregate_id, ''), 0::bigint) & 9223372036854775807) % shards::bigint)::int
     $shard$;
     -- Every writer needs this privilege, because an INSERT evaluates the index expression.
-    GRANT EXECUTE ON FUNCTION public.outbox_shard_of(text, int) TO PUBLIC;
+    GRANT EXECUTE ON FUNCTION outbox_cdc.outbox_shard_of(text, int) TO PUBLIC;
 
     -- Notifies the relay only if a written shard is idle, because PostgreSQL serializes the commits of transactions
     -- that use NOTIFY. The relay holds an exclusive advisory lock for each idle shard. A writer that gets the lock in
     -- shared mode keeps it until its transaction ends, which keeps the relay polling. Every event is therefore either
     -- notified or polled. The channel has the table's name.
-    CREATE OR REPLACE FUNCTION public.outbox_wake_relays() RETURNS trigger
+    CREATE OR REPLACE FUNCTION outbox_cdc.outbox_wake_relays() RETURNS trigger
     LANGUAGE plpgsql SET search_path = pg_catalog, pg_temp AS $wake$
     BEGIN
         IF EXISTS (
             SELECT FROM (
-                SELECT DISTINCT public.outbox_shard_of(aggregate_id, TG_ARGV[0]::int) AS shard
+                SELECT DISTINCT outbox_cdc.outbox_shard_of(aggregate_id, TG_ARGV[0]::int) AS shard
                 FROM written WHERE published_at IS NULL) AS shards
             WHERE NOT pg_try_advisory_xact_lock_shared(hashtext('public.outbox'), shard))
         THEN
@@ -257,7 +257,7 @@ BEGIN
     -- Renumbers a row during COMMIT or PREPARE TRANSACTION, while its writer holds all its row locks. Of two writers that
     -- conflict, the later one therefore gets the higher numbers. It finds the row by ctid, because any other scan takes
     -- predicate locks under SERIALIZABLE. That fails only if the writer has updated or deleted the row.
-    CREATE OR REPLACE FUNCTION public.outbox_number_at_commit() RETURNS trigger
+    CREATE OR REPLACE FUNCTION outbox_cdc.outbox_number_at_commit() RETURNS trigger
     LANGUAGE plpgsql SECURITY DEFINER SET search_path = pg_catalog, pg_temp SET enable_seqscan = off AS $number$
     BEGIN
         UPDATE ONLY public.outbox SET seq = DEFAULT WHERE ctid = NEW.ctid;
@@ -267,10 +267,10 @@ BEGIN
         RETURN NULL;
     END
     $number$;
-    REVOKE ALL ON FUNCTION public.outbox_number_at_commit() FROM PUBLIC;
+    REVOKE ALL ON FUNCTION outbox_cdc.outbox_number_at_commit() FROM PUBLIC;
     numbering := (SELECT tgenabled FROM pg_trigger WHERE tgrelid = 'public.outbox'::regclass AND tgname = 'outbox_number_at_commit');
     IF coalesce(numbering, 'O') = 'O' THEN
-        PERFORM public.outbox_lock();
+        PERFORM outbox_cdc.outbox_lock();
         IF numbering IS NOT NULL THEN
             DROP TRIGGER outbox_number_at_commit ON public.outbox;
         END IF;
@@ -281,14 +281,14 @@ BEGIN
             FOR EACH ROW WHEN (NEW.published_at IS NULL AND CASE
                 WHEN current_setting('session_replication_role') = 'replica' AND has_sequence_privilege(%1$L::regclass, 'SELECT')
                 THEN NEW.seq <= pg_sequence_last_value(%1$L) ELSE true END)
-            EXECUTE FUNCTION public.outbox_number_at_commit()$trigger$, pg_get_serial_sequence('public.outbox', 'seq'));
+            EXECUTE FUNCTION outbox_cdc.outbox_number_at_commit()$trigger$, pg_get_serial_sequence('public.outbox', 'seq'));
         ALTER TABLE public.outbox ENABLE ALWAYS TRIGGER outbox_number_at_commit;
     END IF;
 
-    SELECT count(*) INTO shards FROM public.outbox_shard;
+    SELECT count(*) INTO shards FROM outbox_cdc.outbox_shard;
     IF to_regclass('public.outbox_unpublished') IS NULL THEN
-        PERFORM public.outbox_lock();
-        EXECUTE format('CREATE INDEX outbox_unpublished ON public.outbox (public.outbox_shard_of(aggregate_id, %s), seq) '
+        PERFORM outbox_cdc.outbox_lock();
+        EXECUTE format('CREATE INDEX outbox_unpublished ON public.outbox (outbox_cdc.outbox_shard_of(aggregate_id, %s), seq) '
             'WHERE published_at IS NULL', shards);
         -- Vacuum early: each row is inserted, updated and deleted.
         ALTER TABLE public.outbox SET (autovacuum_vacuum_scale_factor = 0.02, autovacuum_analyze_scale_factor = 0.02);
@@ -300,7 +300,7 @@ BEGIN
     SELECT pg_get_constraintdef(oid) INTO existing FROM pg_constraint
     WHERE conrelid = 'public.outbox'::regclass AND conname = 'outbox_event_legal';
     IF position('pg_trigger_depth' IN existing) = 0 THEN
-        PERFORM public.outbox_lock();
+        PERFORM outbox_cdc.outbox_lock();
         EXECUTE format('ALTER TABLE public.outbox DROP CONSTRAINT outbox_event_legal, ADD CONSTRAINT outbox_event_legal '
             'CHECK (current_user = ''outbox_owner'' AND pg_trigger_depth() > 0 OR (%s%s)) %s',
             CASE WHEN position('''outbox_relay''' IN existing) = 0 THEN 'current_user = ''outbox_relay'' OR ' END,
@@ -313,18 +313,18 @@ BEGIN
     WHERE tgrelid = 'public.outbox'::regclass AND tgname = 'outbox_wake_relays';
     IF wake = 'off' THEN
         IF trigger_shards IS NOT NULL THEN
-            PERFORM public.outbox_lock();
+            PERFORM outbox_cdc.outbox_lock();
             DROP TRIGGER outbox_wake_relays ON public.outbox;
         END IF;
     ELSIF trigger_shards IS DISTINCT FROM shards::text THEN
-        PERFORM public.outbox_lock();
+        PERFORM outbox_cdc.outbox_lock();
         EXECUTE format('CREATE OR REPLACE TRIGGER outbox_wake_relays AFTER INSERT ON public.outbox '
-            'REFERENCING NEW TABLE AS written FOR EACH STATEMENT EXECUTE FUNCTION public.outbox_wake_relays(%s)', shards);
+            'REFERENCING NEW TABLE AS written FOR EACH STATEMENT EXECUTE FUNCTION outbox_cdc.outbox_wake_relays(%s)', shards);
     END IF;
 
-    CALL public.outbox_adopt(
-        ARRAY['public.outbox_shard', 'public.outbox_relay', 'public.outbox_relay_topic'],
-        ARRAY['public.outbox_shard_of(text, int)', 'public.outbox_wake_relays()', 'public.outbox_number_at_commit()']);
+    CALL outbox_cdc.outbox_adopt(
+        ARRAY['outbox_cdc.outbox_shard', 'outbox_cdc.outbox_relay', 'outbox_cdc.outbox_relay_topic'],
+        ARRAY['outbox_cdc.outbox_shard_of(text, int)', 'outbox_cdc.outbox_wake_relays()', 'outbox_cdc.outbox_number_at_commit()']);
     IF NOT has_schema_privilege('outbox_relay', 'public', 'USAGE') THEN
         GRANT USAGE ON SCHEMA public TO outbox_relay;
     END IF;
@@ -336,15 +336,15 @@ BEGIN
     ELSE
         GRANT DELETE ON public.outbox TO outbox_relay;
     END IF;
-    GRANT SELECT ON public.outbox_slot TO outbox_relay;
-    GRANT SELECT, UPDATE ON public.outbox_shard TO outbox_relay;
-    GRANT SELECT, INSERT, UPDATE, DELETE ON public.outbox_relay, public.outbox_relay_topic TO outbox_relay;
-    GRANT SELECT ON public.outbox_shard, public.outbox_relay, public.outbox_relay_topic TO outbox_monitor;
+    GRANT SELECT ON outbox_cdc.outbox_slot TO outbox_relay;
+    GRANT SELECT, UPDATE ON outbox_cdc.outbox_shard TO outbox_relay;
+    GRANT SELECT, INSERT, UPDATE, DELETE ON outbox_cdc.outbox_relay, outbox_cdc.outbox_relay_topic TO outbox_relay;
+    GRANT SELECT ON outbox_cdc.outbox_shard, outbox_cdc.outbox_relay, outbox_cdc.outbox_relay_topic TO outbox_monitor;
     GRANT SELECT (id, aggregate_type, aggregate_id, created_at, xmin, xmax, cmin, seq, published_at, attempts)
         ON public.outbox TO outbox_monitor;
-    COMMENT ON TABLE public.outbox_shard IS 'Leases of the polling relay, and the last batch of each shard marked as published.';
-    COMMENT ON TABLE public.outbox_relay IS 'Running instances of the polling relay.';
-    COMMENT ON TABLE public.outbox_relay_topic IS 'The topics that the polling relay has published to, and which of them were deleted or truncated.';
+    COMMENT ON TABLE outbox_cdc.outbox_shard IS 'Leases of the polling relay, and the last batch of each shard marked as published.';
+    COMMENT ON TABLE outbox_cdc.outbox_relay IS 'Running instances of the polling relay.';
+    COMMENT ON TABLE outbox_cdc.outbox_relay_topic IS 'The topics that the polling relay has published to, and which of them were deleted or truncated.';
     COMMENT ON COLUMN public.outbox.published_at IS
         'When the relay published the event; NULL if pending, infinity if held. If the column has a default, the relay ignores new events.';
 END
@@ -352,10 +352,10 @@ $access$;
 
 -- Record the version last, so that an interrupted script does not count as applied.
 DO $$ BEGIN
-    IF EXISTS (SELECT FROM pg_proc WHERE oid = to_regproc('public.outbox_record_script')
+    IF EXISTS (SELECT FROM pg_proc WHERE oid = to_regproc('outbox_cdc.outbox_record_script')
             AND proowner = to_regrole('outbox_owner') AND has_function_privilege(oid, 'EXECUTE'))
             AND lower(current_setting('outbox.polling', true)) IS DISTINCT FROM 'off' THEN
-        CALL public.outbox_record_script('65_polling.sql', '0.13.0');
+        CALL outbox_cdc.outbox_record_script('65_polling.sql', '0.13.0');
     END IF;
 END $$;
 

@@ -7,8 +7,10 @@ sql() {
 }
 
 slot_is_lost() {
-  [ -n "$(sql -c "SELECT to_regclass('public.outbox_slot')")" ] &&
-    [ -n "$(sql -c "SELECT slot_name FROM public.outbox_slot LEFT JOIN pg_replication_slots AS slot USING (slot_name)
+  # The registry of a release before 0.13.0 is still in public.
+  local -x PGOPTIONS='-c search_path=outbox_cdc,public'
+  [ -n "$(sql -c "SELECT to_regclass('outbox_slot')")" ] &&
+    [ -n "$(sql -c "SELECT slot_name FROM outbox_slot LEFT JOIN pg_replication_slots AS slot USING (slot_name)
                     WHERE slot.slot_name IS NULL OR slot.wal_status = 'lost'")" ]
 }
 

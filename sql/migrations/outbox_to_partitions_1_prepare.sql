@@ -42,7 +42,7 @@ BEGIN
     SELECT string_agg(format('trigger %s', tgname), '; ') INTO problems
     FROM pg_trigger WHERE tgrelid = 'public.outbox'::regclass AND NOT tgisinternal
         AND tgname NOT IN ('outbox_wake_relays', 'outbox_number_at_commit')
-        AND tgfoid IS DISTINCT FROM to_regproc('public.outbox_on_deletion');
+        AND tgfoid IS DISTINCT FROM to_regproc('outbox_cdc.outbox_on_deletion');
     IF problems IS NOT NULL AND to_regclass('public.outbox_next') IS NULL THEN
         RAISE WARNING 'not copied to public.outbox_next: %', problems
             USING HINT = 'Create them on public.outbox_next before the swap.';
@@ -53,17 +53,17 @@ BEGIN
             PARTITION BY RANGE (created_at);
         -- A partitioned table's primary key must include the partition key.
         ALTER TABLE public.outbox_next ADD CONSTRAINT outbox_next_pkey PRIMARY KEY (id, created_at);
-        CALL public.outbox_adopt(ARRAY['public.outbox_next'], '{}');
-        UPDATE public.outbox_upkeep SET partition_by = coalesce(wanted, 'day');
+        CALL outbox_cdc.outbox_adopt(ARRAY['public.outbox_next'], '{}');
+        UPDATE outbox_cdc.outbox_upkeep SET partition_by = coalesce(wanted, 'day');
     END IF;
-    SELECT partition_by INTO prepared FROM public.outbox_upkeep;
+    SELECT partition_by INTO prepared FROM outbox_cdc.outbox_upkeep;
     IF wanted <> prepared THEN
         RAISE EXCEPTION 'setting outbox.partition_by is "%" and public.outbox_next is partitioned by %', wanted, prepared
             USING ERRCODE = 'object_not_in_prerequisite_state',
                   HINT = format('Omit the setting to keep partitioning by %s. To change it, undo this step as described in '
                       'docs/how-to/maintain.md#partition-an-existing-outbox, then apply this script again.', prepared);
     END IF;
-    WHILE EXISTS (SELECT FROM public.outbox_make_partitions('public.outbox_next')) LOOP
+    WHILE EXISTS (SELECT FROM outbox_cdc.outbox_make_partitions('public.outbox_next')) LOOP
     END LOOP;
 
     -- Publish the new table before the swap, so that it is published from its first row.

@@ -25,7 +25,7 @@ BEGIN
         RETURN;
     END IF;
     IF to_regclass('public.outbox_next') IS NULL OR NOT EXISTS (
-            SELECT FROM public.outbox_partition p
+            SELECT FROM outbox_cdc.outbox_partition p
             JOIN pg_inherits i ON i.inhrelid = to_regclass(format('public.%I', p.partition_name))
                 AND i.inhparent = to_regclass('public.outbox_next')
             WHERE now() + interval '1 day' BETWEEN p.range_from AND p.range_to)
@@ -58,10 +58,10 @@ BEGIN
     END IF;
     FOR attempt IN 1..attempts LOOP
         BEGIN
-            PERFORM public.outbox_upkeep_begins();
+            PERFORM outbox_cdc.outbox_upkeep_begins();
             LOCK TABLE public.outbox IN ACCESS EXCLUSIVE MODE;
-            unchanged := ARRAY(SELECT slot_name FROM public.outbox_slot
-                WHERE NOT public.outbox_publication_changed(publication_name, compared_xid));
+            unchanged := ARRAY(SELECT slot_name FROM outbox_cdc.outbox_slot
+                WHERE NOT outbox_cdc.outbox_publication_changed(publication_name, compared_xid));
             ALTER TABLE public.outbox RENAME TO outbox_unpartitioned;
             ALTER TABLE public.outbox_next RENAME TO outbox;
             problem := NULL;
@@ -80,7 +80,7 @@ BEGIN
     END IF;
 
     -- Both tables were published, so the renaming needs no comparison. Its subtransaction has an id of its own.
-    UPDATE public.outbox_slot SET compared_xid = top::text::bigint + age(top::xid) - age(t.xmin) + 1
+    UPDATE outbox_cdc.outbox_slot SET compared_xid = top::text::bigint + age(top::xid) - age(t.xmin) + 1
     FROM pg_type t, pg_current_xact_id() AS top WHERE t.typrelid = 'public.outbox'::regclass AND slot_name = ANY (unchanged);
 
     IF EXISTS (SELECT FROM pg_constraint WHERE conrelid = 'public.outbox_unpartitioned'::regclass
@@ -89,7 +89,7 @@ BEGIN
         ALTER TABLE public.outbox RENAME CONSTRAINT outbox_next_pkey TO outbox_pkey;
     END IF;
     ALTER TABLE public.outbox_unpartitioned ADD CONSTRAINT outbox_sealed
-        CHECK (public.outbox_refuse('outbox_sealed', created_at::text)) NOT VALID;
+        CHECK (outbox_cdc.outbox_refuse('outbox_sealed', created_at::text)) NOT VALID;
     -- Move table and column privileges from the old table to the new one.
     FOR statement IN
         SELECT format('GRANT %s %s ON public.outbox TO %s %s; REVOKE ALL ON public.outbox_unpartitioned FROM %3$s CASCADE',
@@ -104,7 +104,7 @@ BEGIN
     LOOP
         EXECUTE statement;
     END LOOP;
-    INSERT INTO public.outbox_partition (partition_name, range_from, range_to, sealed_at, sealed_lsn)
+    INSERT INTO outbox_cdc.outbox_partition (partition_name, range_from, range_to, sealed_at, sealed_lsn)
     VALUES ('outbox_unpartitioned', '-infinity', clock_timestamp(), clock_timestamp(), pg_current_wal_insert_lsn());
 END
 $swap$;

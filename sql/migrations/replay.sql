@@ -28,7 +28,7 @@ DECLARE
     part regclass;
     place tid;
 BEGIN
-    IF EXISTS (SELECT FROM pg_proc JOIN pg_roles r ON r.oid = proowner WHERE pg_proc.oid = to_regproc('public.outbox_event_is_legal')
+    IF EXISTS (SELECT FROM pg_proc JOIN pg_roles r ON r.oid = proowner WHERE pg_proc.oid = to_regproc('outbox_cdc.outbox_event_is_legal')
             AND rolname ~ 'outbox[_]owner$' AND rolname <> 'outbox_owner') THEN
         RAISE EXCEPTION 'table public.outbox belongs to a pipeline with another name'
             USING ERRCODE = 'wrong_object_type', HINT = 'Print this script for that --name with outboxctl schema sql --only migrations/replay.sql.';
@@ -56,7 +56,7 @@ BEGIN
     FOR part IN
         SELECT oid FROM pg_class WHERE oid = events
             OR oid IN (SELECT inhrelid FROM pg_inherits WHERE inhparent = events)
-            OR oid IN (SELECT to_regclass(format('public.%I', partition_name)) FROM public.outbox_partition WHERE dropped_at IS NULL)
+            OR oid IN (SELECT to_regclass(format('public.%I', partition_name)) FROM outbox_cdc.outbox_partition WHERE dropped_at IS NULL)
     LOOP
         EXECUTE format('INSERT INTO pg_temp.again
             SELECT %s, created_at, coalesce(CASE WHEN created_at > $2 THEN %s END, created_at), cmin::text::bigint, ctid

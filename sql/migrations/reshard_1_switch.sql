@@ -13,9 +13,9 @@ DO $$ BEGIN PERFORM set_config('search_path', 'pg_catalog, pg_temp', current_set
 -- An omitted setting keeps its installed value. See 15_event_rules.sql.
 DO $$ BEGIN
     PERFORM set_config('outbox_script.installed', '{}', false);
-    IF EXISTS (SELECT FROM pg_proc WHERE oid = to_regproc('public.outbox_installed_settings')
+    IF EXISTS (SELECT FROM pg_proc WHERE oid = to_regproc('outbox_cdc.outbox_installed_settings')
             AND proowner = to_regrole('outbox_owner') AND has_function_privilege(oid, 'EXECUTE')) THEN
-        PERFORM set_config('outbox_script.installed', public.outbox_installed_settings()::text, false);
+        PERFORM set_config('outbox_script.installed', outbox_cdc.outbox_installed_settings()::text, false);
     END IF;
 END $$;
 
@@ -30,7 +30,7 @@ DECLARE
     column_list text;
     member record;
 BEGIN
-    IF EXISTS (SELECT FROM pg_proc JOIN pg_roles r ON r.oid = proowner WHERE pg_proc.oid = to_regproc('public.outbox_event_is_legal')
+    IF EXISTS (SELECT FROM pg_proc JOIN pg_roles r ON r.oid = proowner WHERE pg_proc.oid = to_regproc('outbox_cdc.outbox_event_is_legal')
             AND rolname ~ 'outbox[_]owner$' AND rolname <> 'outbox_owner') THEN
         RAISE EXCEPTION 'table public.outbox belongs to a pipeline with another name'
             USING ERRCODE = 'wrong_object_type', HINT = 'Print this script for that --name with outboxctl schema sql --only migrations/reshard_1_switch.sql.';
@@ -49,20 +49,20 @@ BEGIN
                   HINT = 'Apply the scripts with the new outbox.shards and outbox.reshard = on.';
     END IF;
 
-    PERFORM public.outbox_look_at_slots();
-    PERFORM public.outbox_lock();
-    SELECT concat_ws('; ', public.outbox_slots_behind(NULL), string_agg(pubname || CASE
+    PERFORM outbox_cdc.outbox_look_at_slots();
+    PERFORM outbox_cdc.outbox_lock();
+    SELECT concat_ws('; ', outbox_cdc.outbox_slots_behind(NULL), string_agg(pubname || CASE
             WHEN r.slot_name IS NULL THEN ' has no registered slot: apply 40_slot.sql and 50_grants.sql'
             WHEN EXISTS (SELECT FROM pg_publication_rel WHERE prpubid = p.oid AND prrelid <> 'public.outbox'::regclass)
                 THEN ' also publishes another table: remove that first'
-            WHEN EXISTS (SELECT FROM public.outbox_slot o WHERE o.publication_name = pubname AND o.slot_name <> pubname)
+            WHEN EXISTS (SELECT FROM outbox_cdc.outbox_slot o WHERE o.publication_name = pubname AND o.slot_name <> pubname)
                 THEN ' has a second slot, which would get no more events: give that its own publication'
             WHEN p.oid = ANY (former) THEN NULL
             WHEN s.active THEN ' has a running connector, which would overtake earlier events: stop it'
             WHEN coalesce(substring(pubname FROM '_[0-9]+_of_([0-9]+)$'), '1')::int <> cardinality(prepared)
                 THEN ' is one of an incomplete set: apply the scripts again' END, '; ')) INTO problems
     FROM pg_publication p
-    LEFT JOIN public.outbox_slot r ON r.slot_name = pubname AND r.publication_name = pubname
+    LEFT JOIN outbox_cdc.outbox_slot r ON r.slot_name = pubname AND r.publication_name = pubname
     LEFT JOIN pg_replication_slots s ON s.slot_name = pubname
     WHERE p.oid = ANY (former || prepared);
     IF problems <> '' THEN
@@ -84,7 +84,7 @@ BEGIN
         EXECUTE format('COMMENT ON PUBLICATION %I IS %L', member.pubname,
             CASE WHEN member.closes THEN 'resharding: closed at ' || pg_current_wal_insert_lsn() END);
         -- The new filters together omit no row, and so need no comparison.
-        UPDATE public.outbox_slot SET compared_xid = pg_current_xact_id()::text::bigint + 1 WHERE slot_name = member.pubname;
+        UPDATE outbox_cdc.outbox_slot SET compared_xid = pg_current_xact_id()::text::bigint + 1 WHERE slot_name = member.pubname;
     END LOOP;
 END
 $switch$;

@@ -11,9 +11,9 @@ DO $$ BEGIN PERFORM set_config('search_path', 'pg_catalog, pg_temp', current_set
 -- An omitted setting keeps its installed value. See 15_event_rules.sql.
 DO $$ BEGIN
     PERFORM set_config('outbox_script.installed', '{}', false);
-    IF EXISTS (SELECT FROM pg_proc WHERE oid = to_regproc('public.outbox_installed_settings')
+    IF EXISTS (SELECT FROM pg_proc WHERE oid = to_regproc('outbox_cdc.outbox_installed_settings')
             AND proowner = to_regrole('outbox_owner') AND has_function_privilege(oid, 'EXECUTE')) THEN
-        PERFORM set_config('outbox_script.installed', public.outbox_installed_settings()::text, false);
+        PERFORM set_config('outbox_script.installed', outbox_cdc.outbox_installed_settings()::text, false);
     END IF;
 END $$;
 
@@ -24,17 +24,17 @@ DECLARE
     retired name[];
     problems text;
 BEGIN
-    IF EXISTS (SELECT FROM pg_proc JOIN pg_roles r ON r.oid = proowner WHERE pg_proc.oid = to_regproc('public.outbox_event_is_legal')
+    IF EXISTS (SELECT FROM pg_proc JOIN pg_roles r ON r.oid = proowner WHERE pg_proc.oid = to_regproc('outbox_cdc.outbox_event_is_legal')
             AND rolname ~ 'outbox[_]owner$' AND rolname <> 'outbox_owner') THEN
         RAISE EXCEPTION 'table public.outbox belongs to a pipeline with another name'
             USING ERRCODE = 'wrong_object_type', HINT = 'Print this script for that --name with outboxctl schema sql --only migrations/reshard_2_retire.sql.';
     END IF;
     PERFORM pg_advisory_xact_lock(hashtextextended('outbox upkeep', 0));
-    PERFORM public.outbox_look_at_slots();
+    PERFORM outbox_cdc.outbox_look_at_slots();
     SELECT array_agg(pubname), string_agg('slot ' || pubname || CASE
-            WHEN closed_at IS NOT NULL AND (r.owes_events OR public.outbox_publication_changed(pubname, r.compared_xid))
+            WHEN closed_at IS NOT NULL AND (r.owes_events OR outbox_cdc.outbox_publication_changed(pubname, r.compared_xid))
                 THEN ' may have skipped events: run outboxctl slot recreate '
-                '--replay-since for each new slot, then delete this one from public.outbox_slot'
+                '--replay-since for each new slot, then delete this one from outbox_cdc.outbox_slot'
             WHEN closed_at > s.confirmed_flush_lsn AND r.slot_name IS NOT NULL
                 THEN format(' has not confirmed %s: let its connector run', closed_at)
             WHEN s.active THEN ' is in use: stop its connector'
@@ -44,7 +44,7 @@ BEGIN
     FROM pg_publication p
     CROSS JOIN obj_description(p.oid, 'pg_publication') AS note
     CROSS JOIN CAST(substring(note FROM '^resharding: closed at (.*)') AS pg_lsn) AS closed_at
-    LEFT JOIN public.outbox_slot r ON r.slot_name = pubname
+    LEFT JOIN outbox_cdc.outbox_slot r ON r.slot_name = pubname
     LEFT JOIN pg_replication_slots s ON s.slot_name = pubname AND s.database = current_database()
     WHERE regexp_replace(pubname, '_[0-9]+_of_[0-9]+$', '') = base AND note LIKE 'resharding: %';
     IF problems IS NOT NULL THEN
@@ -55,7 +55,7 @@ BEGIN
         RETURN;
     END IF;
 
-    DELETE FROM public.outbox_slot WHERE slot_name = ANY (retired);
+    DELETE FROM outbox_cdc.outbox_slot WHERE slot_name = ANY (retired);
     PERFORM set_config('outbox.allow_publication_drop', 'on', true);
     EXECUTE 'DROP PUBLICATION ' || (SELECT string_agg(quote_ident(name), ', ') FROM unnest(retired) AS name);
     PERFORM set_config('outbox.allow_publication_drop', 'off', true);

@@ -5,7 +5,7 @@
 -- Stop the writers, wait for delivery, then stop the connector or relay and the monitor. While any event is undelivered,
 -- the script fails and changes nothing. It revokes INSERT from outbox_writer, because later events would not be published.
 --
--- Removed: the registered slots and their publications, the guard, the outbox's checks, all functions and bookkeeping tables.
+-- Removed: the registered slots and their publications, the guard, the outbox's checks, and the schema of the supporting objects.
 -- Kept:    public.outbox with its attached and detached partitions; the inbox, which consumers may still need; the roles,
 --          which other databases may share; and the privileges that script 60 set on pg_logical_emit_message.
 --          A partitioned outbox also keeps outbox_partition and outbox_upkeep, which a reinstallation needs to add partitions.
@@ -20,43 +20,24 @@ DO $$ BEGIN PERFORM set_config('search_path', 'pg_catalog, pg_temp', current_set
 DO $uninstall$
 DECLARE
     accept_loss constant text := lower(coalesce(nullif(current_setting('outbox.accept_loss', true), ''), 'off'));
-    -- No statement uses DROP CASCADE, so an object of yours that depends on one of these stops the script.
-    relations constant name[] := ARRAY[
-        'outbox_schema_version', 'outbox_slot', 'outbox_slot_log',
-        'outbox_upkeep', 'outbox_retention_mark', 'outbox_kept_row', 'outbox_kept_copy', 'outbox_large_row', 'outbox_letter_scan',
-        'outbox_partition', 'outbox_deletion', 'outbox_deleted_lsn', 'outbox_self_deleted', 'outbox_presence',
-        'outbox_waiting', 'outbox_held', 'outbox_hold_schema', 'outbox_hold_reader', 'outbox_hold_decision',
-        'outbox_shard', (parse_ident('public.outbox_relay'))[2], 'outbox_relay_topic',
-        'outbox_audit_state', 'outbox_audit_mark', 'outbox_audit_event',
-        'outbox_dead_letter', 'outbox_origin', 'outbox_recovery', 'outbox_recovery_page', 'outbox_recovery_stop', 'outbox_server_offset'];
-    routines constant text[] := ARRAY[
-        'public.outbox_adopt', 'public.outbox_refuse', 'public.outbox_event_is_legal', 'public.outbox_lock',
-        'public.outbox_read_settings', 'public.outbox_installed_settings', 'public.outbox_record_script',
-        'public.outbox_upkeep_begins', 'public.outbox_try_read', 'public.outbox_look_at_slots', 'public.outbox_keep_events',
-        'public.outbox_keep_rows', 'public.outbox_letter_limit', 'public.outbox_kept_query', 'public.outbox_kept_reason',
-        'public.outbox_release_rows', 'public.outbox_note_large_rows', 'public.outbox_slots_behind', 'public.outbox_look_at_columns',
-        'public.outbox_altered_rows', 'public.outbox_delete_old', 'public.outbox_lacks_events', 'public.outbox_audited',
-        'public.outbox_audits', 'public.outbox_keep_only_copy', 'public.outbox_replay_count', 'public.outbox_show_partition',
-        'public.outbox_make_partitions', 'public.outbox_close_partition', 'public.outbox_detach_partition',
-        'public.outbox_reduce_partition', 'public.outbox_drop_partitions', 'public.outbox_note_kept', 'public.outbox_maintain',
-        'public.outbox_recovery_open', 'public.outbox_recovery_rows', 'public.outbox_recovery_end',
-        'public.outbox_publication_changed', 'public.outbox_lacks_audit',
-        'public.outbox_mark_deleted', 'public.outbox_on_deletion', 'public.outbox_watched_now',
-        'public.outbox_watch_table', 'public.outbox_slots_passed', 'public.outbox_look_at_deletions', 'public.outbox_deleted_events',
-        'public.outbox_guard_publication', 'public.outbox_emit', 'public.outbox_shard_of', 'public.outbox_wake_relays',
-        'public.outbox_number_at_commit'];
+    home constant regnamespace := to_regnamespace('outbox_cdc');
+    -- An administrator who has not upgraded the guard leaves it beside the outbox.
+    routines constant oid[] := ARRAY(SELECT oid FROM pg_proc
+        WHERE pronamespace = home AND proowner = to_regrole('outbox_owner')
+           OR pronamespace IN (home, to_regnamespace('public')) AND proname = (parse_ident('outbox_cdc.outbox_guard_publication'))[2]
+           OR oid = to_regprocedure('public.outbox_emit(text, text, text, jsonb, jsonb, uuid)'));
     events constant regclass := to_regclass('public.outbox');
     has_registry constant boolean := EXISTS (SELECT FROM pg_attribute
-        WHERE attrelid = to_regclass('public.outbox_slot') AND attname = 'registered_lsn');
-    has_relay constant boolean := to_regclass('public.outbox_shard') IS NOT NULL;
+        WHERE attrelid = to_regclass('outbox_cdc.outbox_slot') AND attname = 'registered_lsn');
+    has_relay constant boolean := to_regclass('outbox_cdc.outbox_shard') IS NOT NULL;
     slots name[] := '{}';
     publications name[] := '{}';
-    monitored name[] := ARRAY['outbox_partition', 'outbox_upkeep'];
+    monitored regclass[] := ARRAY[to_regclass('outbox_cdc.outbox_partition'), to_regclass('outbox_cdc.outbox_upkeep')];
     problems text[];
     locked boolean;
     statement text;
 BEGIN
-    IF EXISTS (SELECT FROM pg_proc JOIN pg_roles r ON r.oid = proowner WHERE pg_proc.oid = to_regproc('public.outbox_event_is_legal')
+    IF EXISTS (SELECT FROM pg_proc JOIN pg_roles r ON r.oid = proowner WHERE pg_proc.oid = to_regproc('outbox_cdc.outbox_event_is_legal')
             AND rolname ~ 'outbox[_]owner$' AND rolname <> 'outbox_owner') THEN
         RAISE EXCEPTION 'table public.outbox belongs to a pipeline with another name'
             USING ERRCODE = 'wrong_object_type', HINT = 'Run outboxctl schema remove, or print this script for that --name with outboxctl schema sql.';
@@ -65,10 +46,11 @@ BEGIN
         RAISE EXCEPTION 'setting outbox.accept_loss is "%"', accept_loss
             USING ERRCODE = 'invalid_parameter_value', HINT = 'Use on or off.';
     END IF;
-    IF to_regproc('public.outbox_event_is_legal') IS NULL THEN
+    IF to_regproc('outbox_cdc.outbox_event_is_legal') IS NULL AND to_regproc(format('public.%I', 'outbox_event_is_legal')) IS NULL THEN
         RAISE NOTICE 'nothing is installed for public.outbox';
         RETURN;
-    ELSIF to_regclass('public.outbox_schema_version') IS NULL AND accept_loss = 'off' THEN
+    ELSIF to_regproc('outbox_cdc.outbox_event_is_legal') IS NULL
+            OR to_regclass('outbox_cdc.outbox_schema_version') IS NULL AND accept_loss = 'off' THEN
         RAISE EXCEPTION 'public.outbox was installed by an earlier release'
             USING ERRCODE = 'object_not_in_prerequisite_state', HINT = 'Run outboxctl schema apply first.';
     ELSIF current_setting('transaction_isolation') <> 'read committed' THEN
@@ -79,11 +61,11 @@ BEGIN
     -- Fail if a row security policy would hide pending events.
     PERFORM set_config('row_security', 'off', true);
     IF has_registry THEN
-        slots := ARRAY(SELECT slot_name FROM public.outbox_slot);
-        publications := ARRAY(SELECT publication_name FROM public.outbox_slot);
+        slots := ARRAY(SELECT slot_name FROM outbox_cdc.outbox_slot);
+        publications := ARRAY(SELECT publication_name FROM outbox_cdc.outbox_slot);
     END IF;
-    IF to_regclass('public.outbox_partition') IS NOT NULL THEN
-        monitored := monitored || ARRAY(SELECT partition_name FROM public.outbox_partition);
+    IF to_regclass('outbox_cdc.outbox_partition') IS NOT NULL THEN
+        monitored := monitored || ARRAY(SELECT to_regclass(format('public.%I', partition_name)) FROM outbox_cdc.outbox_partition);
     END IF;
 
     problems := ARRAY(
@@ -101,22 +83,22 @@ BEGIN
     -- Check once without a lock, so that decoding a backlog does not block writers, and again with it.
     FOREACH locked IN ARRAY ARRAY[false, true] LOOP
         IF locked AND has_registry AND events IS NOT NULL THEN
-            PERFORM public.outbox_lock();
+            PERFORM outbox_cdc.outbox_lock();
             -- Decoding sees only flushed WAL, and an asynchronous commit is flushed within three WAL writer cycles.
             PERFORM pg_sleep_for(3 * current_setting('wal_writer_delay')::interval);
         END IF;
         CONTINUE WHEN accept_loss = 'on';
         IF slots <> '{}' THEN
-            PERFORM public.outbox_look_at_slots();
-            problems := array_remove(ARRAY[public.outbox_slots_behind(NULL)], NULL);
+            PERFORM outbox_cdc.outbox_look_at_slots();
+            problems := array_remove(ARRAY[outbox_cdc.outbox_slots_behind(NULL)], NULL);
             IF problems = '{}' THEN
                 -- In pgoutput, I starts an inserted row, and M a logical message, whose prefix begins at byte 11, or 15 if its
                 -- transaction is streamed. Streaming keeps large transactions off the disk, and counts their events even if they abort.
                 problems := ARRAY(SELECT format('slot %s has %s undelivered event(s)', slot_name, count(*))
-                    FROM public.outbox_slot, pg_logical_slot_peek_binary_changes(slot_name, NULL, NULL,
+                    FROM outbox_cdc.outbox_slot, pg_logical_slot_peek_binary_changes(slot_name, NULL, NULL,
                         'proto_version', '2', 'streaming', 'on', 'publication_names', quote_ident(publication_name), 'messages', 'true')
                     WHERE get_byte(data, 0) = ascii('I') OR get_byte(data, 0) = ascii('M') AND position(
-                        (SELECT convert_to(public.outbox_installed_settings() ->> 'message_prefix', 'UTF8') || decode('00', 'hex'))
+                        (SELECT convert_to(outbox_cdc.outbox_installed_settings() ->> 'message_prefix', 'UTF8') || decode('00', 'hex'))
                         IN substr(data, 11)) IN (1, 5)
                     GROUP BY slot_name);
             END IF;
@@ -128,13 +110,13 @@ BEGIN
             problems := problems || ARRAY(SELECT format('the relay has %s undelivered event(s)', count(*))
                 FROM public.outbox WHERE published_at IS NULL OR published_at = 'infinity' HAVING count(*) > 0);
         END IF;
-        IF to_regclass('public.outbox_waiting') IS NOT NULL THEN
+        IF to_regclass('outbox_cdc.outbox_waiting') IS NOT NULL THEN
             problems := problems || ARRAY(
-                SELECT format('public.outbox_waiting lists %s held event(s)', count(*)) FROM public.outbox_waiting HAVING count(*) > 0);
+                SELECT format('outbox_cdc.outbox_waiting lists %s held event(s)', count(*)) FROM outbox_cdc.outbox_waiting HAVING count(*) > 0);
         END IF;
-        IF to_regclass('public.outbox_kept_row') IS NOT NULL THEN
-            problems := problems || ARRAY(SELECT format('public.outbox_kept_row lists %s unresolved dead letter(s)', count(*))
-                FROM public.outbox_kept_row HAVING count(*) > 0);
+        IF to_regclass('outbox_cdc.outbox_kept_row') IS NOT NULL THEN
+            problems := problems || ARRAY(SELECT format('outbox_cdc.outbox_kept_row lists %s unresolved dead letter(s)', count(*))
+                FROM outbox_cdc.outbox_kept_row HAVING count(*) > 0);
         END IF;
         IF problems <> '{}' THEN
             RAISE EXCEPTION 'public.outbox may have undelivered events'
@@ -143,15 +125,13 @@ BEGIN
         END IF;
     END LOOP;
 
+    -- No statement uses CASCADE, so an object of yours that depends on one of these stops the script.
     FOR statement IN SELECT command FROM (
-        SELECT 1, format('DROP EVENT TRIGGER %I', evtname) FROM pg_event_trigger
-        WHERE evtfoid = to_regproc('public.outbox_guard_publication')
+        SELECT 1, format('DROP EVENT TRIGGER %I', evtname) FROM pg_event_trigger WHERE evtfoid = ANY (routines)
         UNION ALL
         SELECT 2, format('DROP PUBLICATION %I', pubname) FROM pg_publication p WHERE pubname = ANY (publications)
         UNION ALL
-        SELECT 3, format('DROP TRIGGER %I ON %s', tgname, tgrelid::regclass) FROM pg_trigger
-        WHERE tgfoid IN (to_regproc('public.outbox_wake_relays'), to_regproc('public.outbox_number_at_commit'),
-            to_regproc('public.outbox_on_deletion'))
+        SELECT 3, format('DROP TRIGGER %I ON %s', tgname, tgrelid::regclass) FROM pg_trigger WHERE tgfoid = ANY (routines)
         UNION ALL
         SELECT 3, 'DROP INDEX IF EXISTS public.outbox_unpublished' WHERE has_relay
         UNION ALL
@@ -159,16 +139,15 @@ BEGIN
         SELECT 4 + coninhcount, format('ALTER TABLE %s DROP CONSTRAINT IF EXISTS %I', conrelid::regclass, conname)
         FROM pg_constraint c JOIN pg_depend ON classid = 'pg_constraint'::regclass AND objid = c.oid
         WHERE conname IN ('outbox_event_legal', 'outbox_sealed')
-          AND refobjid IN (to_regproc('public.outbox_event_is_legal'), to_regproc('public.outbox_refuse'))
+          AND refobjid IN (to_regproc('outbox_cdc.outbox_event_is_legal'), to_regproc('outbox_cdc.outbox_refuse'))
         UNION ALL
         SELECT CASE WHEN relkind = 'v' OR relname IN ('outbox_recovery_page', 'outbox_kept_copy') THEN 10 ELSE 11 END,
             format('DROP %s %s', CASE relkind WHEN 'v' THEN 'VIEW' WHEN 'S' THEN 'SEQUENCE' ELSE 'TABLE' END, oid::regclass)
-        FROM pg_class WHERE relnamespace = 'public'::regnamespace AND relname = ANY (relations) AND relowner = 'outbox_owner'::regrole
+        FROM pg_class c WHERE relnamespace = home AND relkind IN ('r', 'v', 'S') AND relowner = 'outbox_owner'::regrole
+          AND NOT EXISTS (SELECT FROM pg_depend WHERE (classid, objid, deptype) = ('pg_class'::regclass, c.oid, 'i') AND relkind = 'S')
           AND NOT (relname IN ('outbox_partition', 'outbox_upkeep') AND EXISTS (SELECT FROM pg_partitioned_table WHERE partrelid = events))
         UNION ALL
-        SELECT 12, format('DROP ROUTINE %s', oid::regprocedure) FROM pg_proc, unnest(routines) AS name
-        WHERE pronamespace = 'public'::regnamespace AND proname = (parse_ident(name))[2]
-          AND (proowner = 'outbox_owner'::regrole OR prorettype = 'event_trigger'::regtype)
+        SELECT 12, format('DROP ROUTINE %s', id::regprocedure) FROM unnest(routines) AS id
         UNION ALL
         SELECT 13, format('REVOKE ALL ON public.outbox FROM %I', rolname) FROM pg_roles
         WHERE rolname IN ('outbox_owner', 'outbox_writer', 'outbox_monitor', 'outbox_relay') AND has_registry
@@ -176,12 +155,17 @@ BEGIN
         UNION ALL
         -- Otherwise the tables that a partitioned outbox keeps would prevent DROP ROLE.
         SELECT 9, format('REVOKE ALL ON %s FROM outbox_monitor', oid::regclass) FROM pg_class
-        WHERE relnamespace = 'public'::regnamespace AND relname = ANY (monitored)
-          AND relowner = 'outbox_owner'::regrole AND to_regrole('outbox_monitor') IS NOT NULL
+        WHERE oid = ANY (monitored) AND relowner = 'outbox_owner'::regrole AND to_regrole('outbox_monitor') IS NOT NULL
         ) AS steps (step, command) ORDER BY step
     LOOP
         EXECUTE statement;
     END LOOP;
+    BEGIN
+        DROP SCHEMA outbox_cdc;
+    EXCEPTION WHEN dependent_objects_still_exist THEN
+        RAISE NOTICE 'schema % remains, because it is not empty', home;
+    END;
+
     -- Drop the slots last, because a rollback cannot restore them.
     PERFORM pg_drop_replication_slot(slot_name) FROM pg_replication_slots
     WHERE slot_name = ANY (slots) AND database = current_database();

@@ -1,5 +1,7 @@
 package io.outboxcdc.sql;
 
+import io.outboxcdc.sql.internal.task.store.Home;
+
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 
@@ -28,8 +30,9 @@ final class ScriptRenderer {
      */
     private static final Pattern NAME = Pattern.compile(String.join(
             "|",
-            "(?<qualified>\\bpublic\\.(?:out|in)box\\w*|'outbox upkeep')",
-            "(?<schema>\\bpublic(?=\\.%|'::regnamespace)|(?<=SCHEMA )public\\b)",
+            "(?<qualified>\\b(?:public|outbox_cdc)\\.(?:out|in)box\\w*|'outbox upkeep')",
+            "(?<home>(?<=SCHEMA |to_regnamespace[(]')outbox_cdc\\b)",
+            "(?<schema>\\bpublic(?=\\.%|'::regnamespace)|(?<=SCHEMA |to_regnamespace[(]')public\\b)",
             "(?<schemaText>(?<=')public(?='))",
             // The last alternative is the default value of a setting.
             "(?<fixed>\\b(?:" + FIXED + ")\\b|, ''\\), 'outbox'\\))",
@@ -91,6 +94,9 @@ final class ScriptRenderer {
         TableName table = isInbox ? names.inbox() : names.outbox();
         if (name.group("qualified") != null) {
             return table.replaceStandardNames(found, isInbox);
+        }
+        if (name.group("home") != null) {
+            return TableName.quote(Home.own(table).schema());
         }
         if (name.group("schema") != null) {
             return TableName.quote(table.schema());

@@ -1,9 +1,13 @@
 package io.outboxcdc.sql;
 
+import io.outboxcdc.sql.internal.task.store.Home;
+import io.outboxcdc.sql.internal.task.store.OutboxStore;
 import io.outboxcdc.sql.internal.task.store.QualifiedName;
 import io.outboxcdc.sql.internal.task.store.SupportingTable;
 
 import java.nio.charset.StandardCharsets;
+import java.sql.Connection;
+import java.sql.SQLException;
 import java.util.Locale;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
@@ -25,9 +29,10 @@ public record TableName(String schema, String table) implements QualifiedName {
     private static final Pattern QUALIFIED = Pattern.compile("(?:" + PART + "\\.)?" + PART);
     private static final Pattern PLAIN = Pattern.compile("[a-z_][a-z0-9_]*");
     private static final Pattern UPPER_CASE = Pattern.compile("[A-Z]+");
-    private static final Pattern OUTBOX_REFERENCE =
-            Pattern.compile("(?<quote>'?)\\bpublic\\.outbox(?<suffix>_\\w+|\\b)|'public\\.%I'|'outbox upkeep'");
-    private static final Pattern INBOX_REFERENCE = Pattern.compile("(?<quote>'?)\\bpublic\\.inbox(?<suffix>_\\w+|\\b)");
+    private static final Pattern OUTBOX_REFERENCE = Pattern.compile(
+            "(?<quote>'?)\\b(?<schema>public|outbox_cdc)\\.outbox(?<suffix>_\\w*|\\b)|'public\\.%I'|'outbox upkeep'");
+    private static final Pattern INBOX_REFERENCE =
+            Pattern.compile("(?<quote>'?)\\b(?<schema>public)\\.inbox(?<suffix>_\\w+|\\b)");
 
     public TableName {
         if (schema.isEmpty() || table.isEmpty() || (schema + table).indexOf('\0') >= 0) {
@@ -82,14 +87,14 @@ public record TableName(String schema, String table) implements QualifiedName {
         return (equals(OUTBOX) ? "outbox" : sql()) + " upkeep";
     }
 
-    /** A supporting table or function: for the suffix {@code slot}, that of {@code public.outbox} is {@code public.outbox_slot}. */
+    /** An object beside this table: for the suffix {@code message}, that of {@code public.inbox} is {@code public.inbox_message}. */
     public TableName related(String suffix) {
         return new TableName(schema, table + "_" + suffix);
     }
 
-    /** For this project's own programs; not part of the API. */
-    public TableName related(SupportingTable kind) {
-        return new TableName(schema, kind.nameBeside(this));
+    /** Where a supporting table is, or would be created. For this project's own programs; not part of the API. */
+    public TableName related(Connection connection, SupportingTable kind) throws SQLException {
+        return new TableName(OutboxStore.locate(connection, this).schema(), kind.nameBeside(this));
     }
 
     /** The name for messages and configuration files; {@link #parse} reads it back. Use {@link #sql} in statements. */
@@ -130,7 +135,10 @@ public record TableName(String schema, String table) implements QualifiedName {
             case "'public.%I'" -> openLiteral(quote(schema).replace("%", "%%")) + ".%I'";
             case "'outbox upkeep'" -> openLiteral(sql()) + " upkeep'";
             default -> {
-                String name = new TableName(schema, table + reference.group("suffix")).sql();
+                String where = reference.group("schema").equals("public")
+                        ? schema
+                        : Home.own(this).schema();
+                String name = new TableName(where, table + reference.group("suffix")).sql();
                 yield reference.group("quote").isEmpty() ? name : openLiteral(name);
             }
         };

@@ -38,7 +38,8 @@ class NamesTest {
     @Test
     void rewritingEscapesForIdentifiersLiteralsAndFormats() {
         assertThat(new TableName("5%", "o'$1")
-                        .replaceStandardNames("public.outbox 'public.outbox_slot' 'public.%I' public.outboxes", false))
+                        .replaceStandardNames(
+                                "public.outbox 'outbox_cdc.outbox_slot' 'public.%I' public.outboxes", false))
                 .isEqualTo("\"5%\".\"o'$1\" '\"5%\".\"o''$1_slot\"' '\"5%%\".%I' public.outboxes");
     }
 

@@ -3,6 +3,8 @@ package io.outboxcdc.cli.init;
 import io.outboxcdc.operations.schema.Logins;
 import io.outboxcdc.pipeline.model.Pipeline;
 import io.outboxcdc.sql.PipelineNames;
+import io.outboxcdc.sql.TableName;
+import io.outboxcdc.sql.internal.task.store.Home;
 
 import java.nio.file.Path;
 import java.util.Map;
@@ -76,7 +78,7 @@ record DebeziumServerFiles(PipelineNames names, Broker broker) {
                         "debezium.source.offset.storage",
                         Logins.variablePrefix(names) + "DB_",
                         names.role("cdc"),
-                        names.outbox().related(SERVER_OFFSET),
+                        new TableName(Home.own(names.outbox()).schema(), SERVER_OFFSET.nameBeside(names.outbox())),
                         source(connector),
                         tls(connector)));
         return files;

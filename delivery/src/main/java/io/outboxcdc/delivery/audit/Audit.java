@@ -105,7 +105,7 @@ public final class Audit {
     }
 
     private AuditStore store(Connection connection, AuditScope scope) throws SQLException {
-        return new AuditStore(connection, new AuditFindingsTable(scope.home(connection, name), name));
+        return new AuditStore(connection, AuditFindingsTable.of(connection, scope.home(connection, name), name));
     }
 
     private void round(AuditStore store, AuditScope scope, Supplier<TopicLog> kafka)

@@ -61,7 +61,7 @@ record AuditScope(Pipeline pipeline, List<MappedTable> tables) {
         }
         TableName home = found.get();
         for (SupportingTable kind : List.of(AUDIT_STATE, AUDIT_MARK, AUDIT_EVENT)) {
-            TableName table = home.related(kind);
+            TableName table = home.related(connection, kind);
             if (pipeline.excludedBy(table).isEmpty()
                     && Sql.isTrue(
                             connection,
@@ -100,8 +100,11 @@ record AuditScope(Pipeline pipeline, List<MappedTable> tables) {
     /** Why the retention of an outbox does not wait for the audit. */
     Optional<String> retentionProblem(AuditStore store) throws SQLException {
         for (TableName outbox : ids()) {
-            List<String> fix =
-                    Sql.texts(store.connection(), MISSING_GRANT, store.table(AUDIT_STATE), UPKEEP.sql(outbox));
+            List<String> fix = Sql.texts(
+                    store.connection(),
+                    MISSING_GRANT,
+                    store.table(AUDIT_STATE),
+                    UPKEEP.sql(store.connection(), outbox));
             if (!fix.isEmpty()) {
                 return Optional.of(
                         "the retention of " + outbox.unquoted() + " cannot read the audit's tables; run " + fix.get(0));

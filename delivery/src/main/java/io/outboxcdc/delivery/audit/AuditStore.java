@@ -209,6 +209,6 @@ record AuditStore(Connection connection, AuditFindingsTable findings) {
     }
 
     String table(SupportingTable kind) {
-        return kind.sql(findings.home());
+        return findings.tables().sql(kind);
     }
 }

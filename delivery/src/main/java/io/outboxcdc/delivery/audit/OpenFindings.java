@@ -57,7 +57,7 @@ public final class OpenFindings {
             throw new OperationException("Cannot read the audit: " + hidden.get());
         }
         this.connection = connection;
-        this.table = new AuditFindingsTable(home, Shard.of(slot).base());
+        this.table = AuditFindingsTable.of(connection, home, Shard.of(slot).base());
         String newest = Sql.text(connection, "SELECT coalesce(max(found_at), '-infinity')::text" + table.from(OPEN));
         this.selected = OPEN + " AND found_at <= " + Sql.literal(newest)
                 + (states.isEmpty() ? "" : " AND state" + Sql.isAnyOf(states, "text"))
@@ -76,7 +76,7 @@ public final class OpenFindings {
     public boolean isAudited() throws SQLException {
         return Sql.isTrue(
                 connection,
-                "EXISTS (SELECT FROM " + AUDIT_STATE.sql(table.home()) + " WHERE pipeline = ?)",
+                "EXISTS (SELECT FROM " + AUDIT_STATE.sql(connection, table.home()) + " WHERE pipeline = ?)",
                 pipeline());
     }
 

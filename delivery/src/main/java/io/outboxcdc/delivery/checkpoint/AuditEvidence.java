@@ -80,7 +80,7 @@ public record AuditEvidence(Map<Fact, Function<Row, String>> conditions, Search 
         if (home.isEmpty()) {
             return none();
         }
-        AuditFindingsTable findings = new AuditFindingsTable(home.get(), pipelines.get(0));
+        AuditFindingsTable findings = AuditFindingsTable.of(connection, home.get(), pipelines.get(0));
         AuditEvidence ofFindings = ofFindings(connection, findings);
         // Checkpoints count only with a check for lost records. It needs the connector's configuration, and all topics.
         if (outbox.connector().isEmpty()) {

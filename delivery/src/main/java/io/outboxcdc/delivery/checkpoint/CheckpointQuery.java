@@ -61,7 +61,7 @@ final class CheckpointQuery {
         }
         return Sql.list(
                 connection,
-                SELECT.formatted(AUDIT_MARK.sql(home.get()), AUDIT_STATE.sql(home.get())),
+                SELECT.formatted(AUDIT_MARK.sql(connection, home.get()), AUDIT_STATE.sql(connection, home.get())),
                 CheckpointQuery::checkpoint,
                 repairs.toArray(String[]::new),
                 tables.stream().map(table -> table.id().sql()).toArray(String[]::new),

@@ -46,7 +46,7 @@ public record LogLoss(LogPositions lost, long since, long until, LogPositions st
         List<Long> newestFirst = Sql.list(
                 connection,
                 "SELECT before_xid FROM (SELECT before_xid, complete, max(before_xid) OVER () AS last FROM "
-                        + AUDIT_MARK.sql(home)
+                        + AUDIT_MARK.sql(connection, home)
                         + " WHERE pipeline = ? AND xmin = written_xid) AS mark WHERE complete OR before_xid = last ORDER BY 1 DESC",
                 row -> row.getLong(1),
                 pipeline);
@@ -78,7 +78,8 @@ public record LogLoss(LogPositions lost, long since, long until, LogPositions st
             Connection connection, TableName home, String pipeline, String column, long xid) throws SQLException {
         return Sql.first(
                         connection,
-                        "SELECT " + column + " FROM " + AUDIT_MARK.sql(home) + " WHERE pipeline = ? AND before_xid = ?",
+                        "SELECT " + column + " FROM " + AUDIT_MARK.sql(connection, home)
+                                + " WHERE pipeline = ? AND before_xid = ?",
                         row -> LogPositions.parse(row.getString(1)),
                         pipeline,
                         xid)

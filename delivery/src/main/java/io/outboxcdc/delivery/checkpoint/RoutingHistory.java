@@ -33,7 +33,8 @@ record RoutingHistory(Optional<Long> xid, Optional<Instant> time) {
         long oldest = Sql.number(connection, "SELECT pg_snapshot_xmax(pg_current_snapshot())") - Transactions.MAX_AGE;
         return Sql.first(
                         connection,
-                        READ.formatted(AUDIT_MARK.sql(audit.home()), AUDIT_STATE.sql(audit.home())),
+                        READ.formatted(
+                                AUDIT_MARK.sql(connection, audit.home()), AUDIT_STATE.sql(connection, audit.home())),
                         row -> new RoutingHistory(
                                 Optional.of(Math.max(row.getLong(1), oldest)),
                                 Optional.ofNullable(row.getObject(2, OffsetDateTime.class))

@@ -13,18 +13,22 @@ import static io.outboxcdc.sql.internal.task.store.SupportingTable.RECOVERY_PAGE
 import static io.outboxcdc.sql.internal.task.store.SupportingTable.ownerSql;
 
 /** The objects of {@code sql/runtime/recovery_list.sql}, which documents their columns. They stand beside a pipeline's first outbox. */
-public record ListTables(TableName outbox) {
+public record ListTables(TableName outbox, String schema) {
 
     private static final String OWNER =
             "SELECT " + ownerSql("c") + "::regrole::text FROM pg_class c WHERE oid = ?::regclass";
 
     /** The table with one row per list. */
+    public static ListTables of(Connection connection, TableName outbox) throws SQLException {
+        return new ListTables(outbox, OutboxStore.locate(connection, outbox).schema());
+    }
+
     public TableName lists() {
-        return outbox.related(RECOVERY);
+        return new TableName(schema, RECOVERY.nameBeside(outbox));
     }
 
     public TableName pages() {
-        return outbox.related(RECOVERY_PAGE);
+        return new TableName(schema, RECOVERY_PAGE.nameBeside(outbox));
     }
 
     public boolean exist(Connection connection) throws SQLException {
@@ -39,6 +43,6 @@ public record ListTables(TableName outbox) {
 
     /** All suffixes have the same length, so they fit the same stem. */
     public TableName name(String suffix) {
-        return new TableName(outbox.schema(), lists().table() + suffix);
+        return new TableName(schema, lists().table() + suffix);
     }
 }

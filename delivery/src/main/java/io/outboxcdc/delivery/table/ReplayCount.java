@@ -87,7 +87,7 @@ public final class ReplayCount {
                 connection, "has_column_privilege(?, ?, 'SELECT')", table.id().sql(), headers)) {
             return Optional.of(of(table));
         }
-        String function = table.id().related("replay_count").sql();
+        String function = OutboxStore.locate(connection, table.id()).sql("replay_count");
         return headers.equals("headers")
                         && table.column(ColumnRole.ID).name().equals("id")
                         && table.hasUuids()

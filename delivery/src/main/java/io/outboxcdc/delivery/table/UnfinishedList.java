@@ -27,7 +27,7 @@ public record UnfinishedList(ListTables tables, String id, boolean complete, boo
     public static Optional<UnfinishedList> find(Connection connection, List<TableName> outboxes, String slot)
             throws SQLException {
         for (TableName outbox : outboxes) {
-            ListTables tables = new ListTables(outbox);
+            ListTables tables = ListTables.of(connection, outbox);
             if (tables.exist(connection)) {
                 Optional<UnfinishedList> found = Sql.first(
                         connection,

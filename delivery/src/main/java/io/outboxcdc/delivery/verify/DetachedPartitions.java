@@ -49,9 +49,9 @@ final class DetachedPartitions {
 
     /** The statement that makes the list readable; empty text if it already is. */
     static String missingGrant(Connection connection, TableName table, String role) throws SQLException {
-        String grant = "SELECT format(' GRANT SELECT ON %1$I.%2$I, %1$I.%3$I TO %4$s;', ?, ?, ?, ?)";
         return areHidden(connection, table)
-                ? Sql.text(connection, grant, table.schema(), PARTITION.nameBeside(table), SLOT.nameBeside(table), role)
+                ? " GRANT SELECT ON %s, %s TO %s;"
+                        .formatted(table.related(connection, PARTITION), table.related(connection, SLOT), role)
                 : "";
     }
 
@@ -71,7 +71,8 @@ final class DetachedPartitions {
             throws SQLException {
         return Sql.texts(
                 connection,
-                WAITING.formatted(PARTITION.sql(table), Sql.literal(table.schema()), SLOT.sql(table)),
+                WAITING.formatted(
+                        PARTITION.sql(connection, table), Sql.literal(table.schema()), SLOT.sql(connection, table)),
                 options.since()
                         .map(time ->
                                 time.minus(RowSelection.LONGEST_TRANSACTION).atOffset(ZoneOffset.UTC))

@@ -71,7 +71,7 @@ final class Withheld {
                                 + " AS waiting WHERE reason IS NULL"));
         for (TableName outbox : outboxes) {
             if (OutboxStore.probe(connection, outbox, DEAD_LETTER).isReadable()) {
-                journals.add(new DeadLetterJournal(connection, outbox.related(DEAD_LETTER), true));
+                journals.add(new DeadLetterJournal(connection, outbox.related(connection, DEAD_LETTER), true));
             }
         }
     }

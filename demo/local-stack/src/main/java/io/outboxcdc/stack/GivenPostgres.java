@@ -15,17 +15,17 @@ final class GivenPostgres {
     /** Has no row if the installed SQL records no deliveries, or the role may not change them. */
     private static final String HAS_RECEIPT = """
             SELECT array_agg(attname) @> '{receipt}' FROM pg_attribute
-            WHERE attrelid = to_regclass('public.outbox_slot') AND has_column_privilege(attrelid, attnum, 'UPDATE')
+            WHERE attrelid = to_regclass('outbox_cdc.outbox_slot') AND has_column_privilege(attrelid, attnum, 'UPDATE')
             HAVING array_agg(attname) @> '{delivered_lsn}'""";
 
     /** Logs the slot's own position, because a task can end before it has recorded that. */
     private static final String TAKE = """
             WITH taken AS (
-                UPDATE public.outbox_slot r SET %s FROM pg_replication_slots s
+                UPDATE outbox_cdc.outbox_slot r SET %s FROM pg_replication_slots s
                 WHERE r.slot_name = ? AND s.slot_name = r.slot_name
                     AND (delivered_at > registered_at OR confirmed_flush_lsn > registered_lsn)
                 RETURNING r.slot_name, confirmed_flush_lsn)
-            INSERT INTO public.outbox_slot_log (action, slot_name, to_lsn, lost)
+            INSERT INTO outbox_cdc.outbox_slot_log (action, slot_name, to_lsn, lost)
             SELECT 'advance', slot_name, confirmed_flush_lsn, 'taken by a temporary Kafka cluster' FROM taken""";
 
     private GivenPostgres() {}

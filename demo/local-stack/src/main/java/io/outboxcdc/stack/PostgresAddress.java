@@ -107,7 +107,8 @@ public record PostgresAddress(
 
     /** Opens a connection with a timeout of ten seconds. The caller closes it. */
     public Connection connect() throws SQLException {
-        return DatabaseAddress.open(jdbcUrl(), Map.of());
+        // Lets SQL name the outbox's supporting tables without their schema.
+        return DatabaseAddress.open(jdbcUrl(), Map.of("currentSchema", "public,outbox_cdc"));
     }
 
     /**

@@ -91,7 +91,7 @@ public final class StackArguments {
         if (usesGivenDatabase()) {
             err.println(
                     "The slot 'outbox' stays in your database and retains WAL until a connector reads it. To remove it:"
-                            + " SELECT pg_drop_replication_slot('outbox'); DELETE FROM public.outbox_slot WHERE slot_name ="
+                            + " SELECT pg_drop_replication_slot('outbox'); DELETE FROM outbox_cdc.outbox_slot WHERE slot_name ="
                             + " 'outbox';");
         }
     }

@@ -14,6 +14,7 @@ import io.outboxcdc.sql.TableName;
 import io.outboxcdc.sql.internal.task.Lsn;
 import io.outboxcdc.sql.internal.task.ServerIdentity;
 import io.outboxcdc.sql.internal.task.SqlTransactions;
+import io.outboxcdc.sql.internal.task.store.OutboxStore;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -146,8 +147,8 @@ public final class PostgresReader implements AutoCloseable {
                 Sql.execute(open, ServerSql.BEGIN_TO_WRITE);
                 return Sql.isTrue(
                         open,
-                        ServerSql.KEEP_EVENTS.formatted(
-                                publications.table(slot).related("keep_events").sql()),
+                        ServerSql.KEEP_EVENTS.formatted(OutboxStore.locate(open, publications.table(slot))
+                                .sql("keep_events")),
                         slot.slot(),
                         replay.registered().toString(),
                         replay.movedTo().map(Lsn::toString).orElse(null));

@@ -55,7 +55,8 @@ record RelayReading(Connection connection, SuffixSearch search) {
     }
 
     private RelayFacts read(TableName table, OutboxStore store) throws SQLException {
-        int shards = (int) Sql.number(connection, "SELECT count(*) FROM " + SHARD.sql(table));
+        int shards = (int)
+                Sql.number(connection, "SELECT count(*) FROM " + store.home().sql(SHARD));
         StoredTable topics = store.table(RELAY_TOPIC);
         List<String> lost = topics.isReadable()
                 ? Sql.texts(
@@ -68,6 +69,7 @@ record RelayReading(Connection connection, SuffixSearch search) {
                 row.getInt("attempts"),
                 row.getInt("instances"),
                 lost);
-        return Sql.list(connection, ServerSql.relay(table, shards), mapper).get(0);
+        return Sql.list(connection, ServerSql.relay(table, store.home(), shards), mapper)
+                .get(0);
     }
 }

@@ -5,6 +5,7 @@ import io.outboxcdc.pipeline.postgres.Sql;
 import io.outboxcdc.pipeline.postgres.catalog.ReplicationSlot;
 import io.outboxcdc.pipeline.postgres.slot.InactiveSlots;
 import io.outboxcdc.sql.TableName;
+import io.outboxcdc.sql.internal.task.store.Home;
 
 import static io.outboxcdc.sql.internal.task.store.SupportingTable.RELAY;
 
@@ -195,7 +196,7 @@ final class ServerSql {
     }
 
     /** Reads the oldest rows of each shard by the relay's index, which needs the shard count as a literal, and estimates the rest. */
-    static String relay(TableName outbox, int shards) {
+    static String relay(TableName outbox, Home home, int shards) {
         return """
                 SELECT greatest(sum(w.rows), CASE WHEN max(w.rows) = 1000 THEN
                         (SELECT reltuples FROM pg_class WHERE oid = to_regclass(%2$s)) END)::bigint
@@ -211,8 +212,8 @@ final class ServerSql {
                 """.formatted(
                         shards,
                         Sql.literal(outbox.related("unpublished").sql()),
-                        RELAY.sql(outbox),
+                        home.sql(RELAY),
                         outbox.sql(),
-                        outbox.related("shard_of").sql());
+                        home.sql("shard_of"));
     }
 }

@@ -47,9 +47,8 @@ final class SuffixSearch {
 
     /** The outboxes that the relations with this suffix would belong to. Some may have been dropped, or be unrelated to an outbox. */
     List<TableName> outboxes(Connection connection, SupportingTable kind) throws SQLException {
-        return search(connection, kind)
-                .map(table -> new TableName(
-                        table.schema(), table.table().substring(0, table.table().lastIndexOf(kind.suffix()))))
+        return tables(connection, kind).stream()
+                .map(table -> table.outbox(TableName::new))
                 .toList();
     }
 

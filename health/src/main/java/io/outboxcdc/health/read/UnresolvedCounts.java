@@ -222,8 +222,8 @@ public final class UnresolvedCounts implements AutoCloseable {
         if (!usesServer.value().orElse(false)) {
             return false;
         }
-        String query = "SELECT count(*) FROM " + KEPT_ROW.sql(outbox);
-        Reading<Long> count = connection.attempt(open -> Sql.number(open, query));
+        Reading<Long> count =
+                connection.attempt(open -> Sql.number(open, "SELECT count(*) FROM " + KEPT_ROW.sql(open, outbox)));
         count.value().ifPresent(rows -> letters.put(slot.slot(), Map.of("UNKNOWN", rows)));
         lettersByPipeline.put(slot.key(), logged("dead letters of slot " + slot.slot(), count));
         return true;
@@ -237,7 +237,7 @@ public final class UnresolvedCounts implements AutoCloseable {
             for (TableName outbox : search.outboxes(open, RELAY)) {
                 if (catalog.isOfRelay(outbox)
                         && OutboxStore.probe(open, outbox, KEPT_ROW).isReadable()) {
-                    counts.add(Sql.number(open, "SELECT count(*) FROM " + KEPT_ROW.sql(outbox)));
+                    counts.add(Sql.number(open, "SELECT count(*) FROM " + KEPT_ROW.sql(open, outbox)));
                 }
             }
             return counts.stream().reduce(Long::sum);

@@ -3,11 +3,11 @@ package io.outboxcdc.it.commands;
 import io.outboxcdc.it.fixture.ReservedPorts;
 import io.outboxcdc.it.fixture.SqlDatabase;
 import io.outboxcdc.it.sql.fixture.EmbeddedServer;
+import io.outboxcdc.it.sql.fixture.TestDatabase;
 import io.zonky.test.db.postgres.embedded.EmbeddedPostgres;
 
 import java.io.IOException;
 import java.sql.Connection;
-import java.sql.DriverManager;
 import java.sql.SQLException;
 import java.time.Duration;
 import java.util.Map;
@@ -40,7 +40,7 @@ final class GivenDatabase implements SqlDatabase, AutoCloseable {
 
     @Override
     public Connection connect() throws SQLException {
-        return DriverManager.getConnection(jdbcUrl());
+        return TestDatabase.open(jdbcUrl());
     }
 
     @Override

@@ -62,13 +62,13 @@ class HealthCommandsIT extends OperatedPipeline {
 
     @Test
     void partitionsThatRunOutAreFailing() throws Exception {
-        outbox.execute("UPDATE billing.outbox_upkeep SET make_ahead = make_ahead * 10");
+        outbox.execute("UPDATE outbox_cdc_billing.outbox_upkeep SET make_ahead = make_ahead * 10");
         try {
             assertThat(run(3, "status" + CONNECTOR).output())
                     .startsWith("FAILING")
                     .contains("OutboxPartitionsEndSoon");
         } finally {
-            outbox.execute("UPDATE billing.outbox_upkeep SET make_ahead = DEFAULT");
+            outbox.execute("UPDATE outbox_cdc_billing.outbox_upkeep SET make_ahead = DEFAULT");
         }
     }
 

@@ -106,7 +106,7 @@ public class InitCommandIT {
                 .isDirectoryNotContaining("glob:**/connect*");
         assertThat(folder.resolve("application.properties"))
                 .content()
-                .contains("outbox.broker=" + broker, "table.name=public.outbox_server_offset")
+                .contains("outbox.broker=" + broker, "table.name=outbox_cdc.outbox_server_offset")
                 .doesNotContain("producer.", "topic.creation.", "${env:", "exactly.once");
         assertThat(folder.resolve("slot-monitor.properties")).content().doesNotContain("connect", "audit");
     }

@@ -174,9 +174,11 @@ public class OwnTableCommandsIT extends OperatedPipeline {
         run(0, "slot recover --connector=billing_outbox --yes");
 
         assertThat(topics.records("outbox.event.invoice")).hasSize(1);
-        assertThat(outbox.text("SELECT action || ' ' || owes_events FROM billing.events_slot_log, billing.events_slot"))
+        assertThat(
+                        outbox.text(
+                                "SELECT action || ' ' || owes_events FROM events_cdc_billing.events_slot_log, events_cdc_billing.events_slot"))
                 .isEqualTo("recreate false");
-        assertThat(outbox.text("SELECT string_agg(slot_name, ',') FROM public.outbox_slot"))
+        assertThat(outbox.text("SELECT string_agg(slot_name, ',') FROM outbox_cdc.outbox_slot"))
                 .isEqualTo("outbox");
         stop("billing_outbox", "billing_outbox");
     }

@@ -50,9 +50,9 @@ class ReleaseUpgradeIT {
     private static final String SQL_OBJECTS = """
             SELECT string_agg(name, E'\\n') FROM (
                 SELECT format('%s.%s %s', table_name, column_name, data_type) FROM information_schema.columns
-                WHERE table_schema = 'public' AND table_name !~ '\\d{6}'
+                WHERE table_schema IN ('public', 'outbox_cdc') AND table_name !~ '\\d{6}'
                 UNION SELECT format('%s(%s) %s', proname, pg_get_function_identity_arguments(oid), pg_get_function_result(oid))
-                FROM pg_proc WHERE pronamespace = 'public'::regnamespace
+                FROM pg_proc WHERE pronamespace::regnamespace::text IN ('public', 'outbox_cdc')
                 UNION SELECT 'publication ' || pubname FROM pg_publication) objects(name)""";
 
     /** The dead letter, and the later events of its aggregate. */
@@ -119,6 +119,29 @@ class ReleaseUpgradeIT {
 
     @Test
     @Order(3)
+    void beforeTheSchemaIsUpgradedTheReleasedPluginTakesTheTaskBack() throws Exception {
+        pipeline.runInstaller();
+        pipeline.restartWorker();
+        pipeline.assertDelivers();
+        Path log = pipeline.stack.connectProcess().log();
+        int logged = Files.readString(log).length();
+
+        try (NumberedLoad load = new NumberedLoad(pipeline.stack.postgres(), "return")) {
+            pipeline.runInstallerWithTheReleasesJar();
+            load.awaitProgress();
+            pipeline.restartWorker();
+            pipeline.assertDelivers();
+            load.assertDelivered(pipeline.topics);
+        }
+
+        assertThat(pipeline.routerVersion()).isEqualTo("0.12.0");
+        // The released connector would replace a configuration on which its task has failed.
+        assertThat(Files.readString(log).substring(logged))
+                .doesNotContain("ClassNotFoundException", "Unable to find class");
+    }
+
+    @Test
+    @Order(4)
     void theDocumentedUpgradeUnderLoadKeepsTheHoldAndItsIncident() throws Exception {
         try (TestWebhook webhook = new TestWebhook();
                 NumberedLoad load = new NumberedLoad(pipeline.stack.postgres(), "load")) {
@@ -126,11 +149,12 @@ class ReleaseUpgradeIT {
             try (MonitorProcess monitor = pipeline.startMonitor(pipeline.release, webhook.url(), "1h")) {
                 awaitAlert(monitor, webhook, "OutboxDeadLetters");
                 statusKeys = JsonKeys.of(TestMonitors.json(monitor.url(), "api/status"));
-                upgradeTheSchema(load);
+                assertThat(pipeline.run("schema apply").expect(1).everything()).contains("upgrade.md#from-0120");
                 upgradeThePlugin(load);
                 awaitAudit();
                 monitor.stop();
             }
+            upgradeTheSchema(load);
 
             // The hold's alert makes the new monitor update the incident that the dead letter has opened.
             try (MonitorProcess monitor = pipeline.startMonitor(CURRENT, webhook.url(), "1s")) {
@@ -157,37 +181,41 @@ class ReleaseUpgradeIT {
     }
 
     @Test
-    @Order(4)
-    void theReleasedPluginTakesTheTaskBack() throws Exception {
+    @Order(5)
+    void onTheNewSchemaTheReleasedPluginStopsInsteadOfPassingAHold() throws Exception {
         pipeline.run("deploy " + ConnectorVariant.file("outbox-connector.json")).expect(0);
         pipeline.assertDelivers();
-        Path log = pipeline.stack.connectProcess().log();
-        int logged = Files.readString(log).length();
+        List<UUID> published = pipeline.topics.idsOf(ORDERS);
+        held.clear();
+        held.add(outbox.insertUnchecked(OutboxRow.of("order").headers("[]")));
+        holdAnotherEvent();
 
-        try (NumberedLoad load = new NumberedLoad(pipeline.stack.postgres(), "return")) {
-            pipeline.runInstallerWithTheReleasesJar();
-            load.awaitProgress();
-            pipeline.restartWorker();
-            pipeline.assertDelivers();
-            load.assertDelivered(pipeline.topics);
-        }
+        pipeline.runInstallerWithTheReleasesJar();
+        pipeline.restartWorker();
+        outbox.insert(OutboxRow.of("order"));
+        await().atMost(SOON)
+                .ignoreExceptions()
+                .untilAsserted(() -> assertThat(
+                                pipeline.stack.connect().status("outbox").toString())
+                        .contains("HOLD_TABLES_MISSING"));
 
-        assertThat(pipeline.routerVersion()).isEqualTo("0.12.0");
-        // The released connector would replace a configuration on which its task has failed.
-        assertThat(Files.readString(log).substring(logged))
-                .doesNotContain("ClassNotFoundException", "Unable to find class");
+        pipeline.runInstaller();
+        pipeline.restartWorker();
+        pipeline.assertDelivers();
+        assertThat(pipeline.topics.idsOf(ORDERS)).isEqualTo(published);
+        assertThat(outbox.number("SELECT count(*) FROM outbox_waiting")).isEqualTo(3);
     }
 
     @Test
-    @Order(5)
-    void theReleasedCommandRecoversASlotOnTheNewSchema() throws Exception {
+    @Order(2)
+    void aSlotIsRecoveredOnTheReleasedSchema() throws Exception {
         pipeline.stack.connect().stop("outbox");
         await().atMost(SOON).until(outbox::slotIsFree);
         pipeline.writeInvoice();
         outbox.execute("SELECT pg_drop_replication_slot('outbox')");
 
         assertSameContract("slot recover --dry-run --output=json");
-        pipeline.runReleased("slot recover --yes").expect(0);
+        pipeline.run("slot recover --yes --accept-loss").expect(0);
 
         pipeline.assertDelivers();
     }
@@ -195,8 +223,8 @@ class ReleaseUpgradeIT {
     @Test
     @Order(6)
     void theRelayRecoversTheReleasedRelaysBatchFromItsNote() throws Exception {
-        pipeline.stack.connect().delete("outbox");
-        await().atMost(SOON).until(outbox::slotIsFree);
+        StackReset.removeConnectors(pipeline.stack.connect());
+        pipeline.reinstallTheRelease();
         RelayStack.letRelayLogIn(pipeline.stack.postgres());
         RelayStack.letRelayPublish(pipeline.stack.postgres());
         UUID unmarked = pipeline.writeInvoice();
@@ -212,6 +240,7 @@ class ReleaseUpgradeIT {
                     "SELECT pg_terminate_backend(pid, 10000) FROM pg_stat_activity WHERE usename = 'outbox_relay'");
         }
 
+        pipeline.applySql(CURRENT);
         try (RelayProcess relay = pipeline.startRelay(CURRENT, "new-relay")) {
             relay.awaitMetric("outbox_relay_recovered_total", 1);
             pipeline.assertDelivers();

@@ -12,6 +12,7 @@ import io.outboxcdc.it.fixture.RelayProcess;
 import io.outboxcdc.it.fixture.ReleasedBuild;
 import io.outboxcdc.it.fixture.SharedPipeline;
 import io.outboxcdc.it.fixture.Shell;
+import io.outboxcdc.it.fixture.StackReset;
 import io.outboxcdc.it.fixture.TestHome;
 import io.outboxcdc.it.fixture.TestStacks;
 import io.outboxcdc.it.fixture.Topics;
@@ -68,6 +69,13 @@ final class ReleasedPipeline implements AutoCloseable {
         connector.putAll(ShippedConnector.EXACTLY_ONCE);
         stack.connect().put("outbox", ConnectorVariant.json(connector));
         return Files.writeString(folder.resolve("connector.json"), ConnectorVariant.json(connector));
+    }
+
+    /** Starts again with an empty database and no topics. */
+    void reinstallTheRelease() throws Exception {
+        StackReset.clear(stack);
+        invoices.clear();
+        applySql(release);
     }
 
     void applySql(Path home) throws SQLException {

@@ -50,7 +50,7 @@ class ConnectorTablesIT extends OperatedPipeline {
         String partitions = "SELECT count(*) FROM pg_inherits WHERE inhparent = 'billing.outbox'::regclass";
         for (String connect : List.of("", " --connect-url=" + pipeline.stack().connectUrl() + "/unavailable")) {
             int before = Integer.parseInt(outbox.text(partitions));
-            outbox.execute("UPDATE billing.outbox_upkeep SET make_ahead = make_ahead + interval '2 days'");
+            outbox.execute("UPDATE outbox_cdc_billing.outbox_upkeep SET make_ahead = make_ahead + interval '2 days'");
 
             run(0, "maintain" + BILLING + connect);
 
@@ -82,13 +82,15 @@ class ConnectorTablesIT extends OperatedPipeline {
                 "slot drop %1$s --accept-loss --confirm=%1$s --server=%2$s"
                                 .formatted(SLOT, outbox.text("SELECT system_identifier FROM pg_control_system()"))
                         + BILLING);
-        assertThat(outbox.text("SELECT owes_events FROM billing.outbox_slot")).isEqualTo("t");
+        assertThat(outbox.text("SELECT owes_events FROM outbox_cdc_billing.outbox_slot"))
+                .isEqualTo("t");
         UUID missing = write("invoice");
         run(0, "slot recover --yes" + BILLING);
 
         assertThat(topics.idsOf("invoice")).containsExactly(first, first, missing);
         assertThat(outbox.text("SELECT count(*) FROM public.outbox")).isEqualTo("1");
-        assertThat(outbox.text("SELECT count(*) FROM public.outbox_slot_log")).isEqualTo("0");
+        assertThat(outbox.text("SELECT count(*) FROM outbox_cdc.outbox_slot_log"))
+                .isEqualTo("0");
     }
 
     @Test

@@ -94,10 +94,11 @@ class HoldChoicesIT extends OperatedPipeline {
         run(0, install);
 
         assertThat(findings(0, connector)).doesNotContain(CODE);
-        assertThat(outbox.text("SELECT has_table_privilege('outbox_monitor', 'planned_waiting', 'SELECT')"))
+        assertThat(outbox.text("SELECT has_table_privilege('outbox_monitor', 'planned_cdc.planned_waiting', 'SELECT')"))
                 .isEqualTo("t");
         run(0, "schema apply --only=outbox --table=planned");
-        assertThat(outbox.text("SELECT to_regclass('planned_slot') IS NULL")).isEqualTo("t");
+        assertThat(outbox.text("SELECT to_regclass('planned_cdc.planned_slot') IS NULL"))
+                .isEqualTo("t");
     }
 
     @ParameterizedTest
@@ -138,13 +139,13 @@ class HoldChoicesIT extends OperatedPipeline {
         // As a successor leaves them that started before the offset was stored, and has undone its steps.
         outbox.execute("SELECT pg_copy_logical_replication_slot('unconfirmed', 'frozen')");
         outbox.execute("""
-                DELETE FROM frozen_held;
-                UPDATE frozen_hold_reader SET undone_after = first_step, undone_before = 2 * first_step,
+                DELETE FROM frozen_cdc.frozen_held;
+                UPDATE frozen_cdc.frozen_hold_reader SET undone_after = first_step, undone_before = 2 * first_step,
                     first_step = 2 * first_step, committed_step = 2 * first_step, version = version + 1""");
 
         connect().resume("frozen");
 
-        await().atMost(SOON).until(() -> outbox.number("SELECT count(*) FROM frozen_waiting") == 2);
+        await().atMost(SOON).until(() -> outbox.number("SELECT count(*) FROM frozen_cdc.frozen_waiting") == 2);
         own.await(own.events(), own.insert("b", "{}"));
         run(0, "deadletters redrive --all --yes --connector=frozen --set-null headers");
         own.await(own.events(), events.get(2));
@@ -214,7 +215,8 @@ class HoldChoicesIT extends OperatedPipeline {
 
         assertThat(run(1, "holds install --connector-config " + file(connector)).everything())
                 .contains("HOLD_UNSUPPORTED", ROUTER + "predicate");
-        assertThat(outbox.text("SELECT to_regclass('refused_held') IS NULL")).isEqualTo("t");
+        assertThat(outbox.text("SELECT to_regclass('refused_cdc.refused_held') IS NULL"))
+                .isEqualTo("t");
 
         run(
                 0,
@@ -233,7 +235,7 @@ class HoldChoicesIT extends OperatedPipeline {
             own.insert("a", '"' + "x".repeat(3_000) + '"');
         }
         UUID valid = own.insert("a", "{}");
-        await().atMost(SOON).until(() -> outbox.number("SELECT count(*) FROM queue_waiting") == 8);
+        await().atMost(SOON).until(() -> outbox.number("SELECT count(*) FROM queue_cdc.queue_waiting") == 8);
         await().atMost(SOON).until(() -> topics.idsOf(own.letters()).size() == 1);
 
         JsonNode redrive = json(3, "deadletters redrive --all --yes --connector=queue --set payload=1");
@@ -265,7 +267,7 @@ class HoldChoicesIT extends OperatedPipeline {
         }
         connector.deploy(connect());
         own.await(own.letters(), events.getFirst());
-        await().atMost(SOON).until(() -> outbox.number("SELECT count(*) FROM mistyped_waiting") == 8);
+        await().atMost(SOON).until(() -> outbox.number("SELECT count(*) FROM mistyped_cdc.mistyped_waiting") == 8);
 
         JsonNode redrive = json(0, "deadletters redrive --all --yes --connector=mistyped --set aggregate_type=retyped");
 
@@ -284,7 +286,7 @@ class HoldChoicesIT extends OperatedPipeline {
         List<UUID> events = writeValidInvalidValid(own);
         connector.deploy(connect());
         own.await(own.letters(), oversized);
-        await().atMost(SOON).until(() -> outbox.number("SELECT count(*) FROM mixed_waiting") == 4);
+        await().atMost(SOON).until(() -> outbox.number("SELECT count(*) FROM mixed_cdc.mixed_waiting") == 4);
 
         JsonNode discard = json(3, "deadletters discard --reason=RECORD_TOO_LARGE --yes --connector=mixed");
 

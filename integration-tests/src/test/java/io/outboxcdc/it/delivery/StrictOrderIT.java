@@ -122,7 +122,7 @@ class StrictOrderIT extends OperatedPipeline {
         stop("strict", SLOT);
         // As on a promoted standby that lacks the connector's last commit.
         outbox.execute(
-                "DELETE FROM strict.outbox_held WHERE reason IS NULL; UPDATE strict.outbox_hold_reader SET version = version - 1");
+                "DELETE FROM outbox_cdc_strict.outbox_held WHERE reason IS NULL; UPDATE outbox_cdc_strict.outbox_hold_reader SET version = version - 1");
         pipeline.stack().connect().resume("strict");
         await().atMost(SOON)
                 .until(() ->
@@ -141,7 +141,7 @@ class StrictOrderIT extends OperatedPipeline {
         awaitEvents("old", write("old", "delivered"));
         outbox.execute(
                 "UPDATE strict.outbox SET created_at = created_at - interval '8 days' WHERE aggregate_type = 'old'");
-        outbox.execute("UPDATE strict.outbox_upkeep SET require_audit = false");
+        outbox.execute("UPDATE outbox_cdc_strict.outbox_upkeep SET require_audit = false");
         outbox.execute("ALTER ROLE strict_outbox_monitor PASSWORD '" + VerifyRun.PASSWORD + "'");
         Path file = Files.write(
                 folder.resolve("watching.properties"),
@@ -165,7 +165,7 @@ class StrictOrderIT extends OperatedPipeline {
                     .untilAsserted(() -> assertThat(TestMonitors.page(monitor.url(), "metrics"))
                             .contains("held_aggregates" + labels + 1, "held_events" + labels + 1));
             await().atMost(SOON)
-                    .until(() -> !outbox.text("SELECT deleted FROM strict.outbox_delete_old()")
+                    .until(() -> !outbox.text("SELECT deleted FROM outbox_cdc_strict.outbox_delete_old()")
                             .equals("0"));
             assertThat(outbox.text(
                             "SELECT string_agg(aggregate_id, ',') FROM strict.outbox WHERE aggregate_type = 'old'"))
@@ -244,7 +244,7 @@ class StrictOrderIT extends OperatedPipeline {
                     .put("strict-" + shard, Files.readString(folder.resolve("connector-" + shard + ".json")));
         }
         awaitWaiting(18);
-        assertThat(outbox.text("SELECT string_agg(DISTINCT slot_name, ',') FROM strict.outbox_waiting"))
+        assertThat(outbox.text("SELECT string_agg(DISTINCT slot_name, ',') FROM outbox_cdc_strict.outbox_waiting"))
                 .isEqualTo(SLOT + "_1_of_2," + SLOT + "_2_of_2");
 
         run(0, REDRIVE + "--all --set-null headers");
@@ -281,7 +281,7 @@ class StrictOrderIT extends OperatedPipeline {
 
     private static void awaitWaiting(int events) {
         await().atMost(SOON)
-                .until(() -> outbox.text("SELECT count(*) FROM strict.outbox_waiting")
+                .until(() -> outbox.text("SELECT count(*) FROM outbox_cdc_strict.outbox_waiting")
                         .equals(String.valueOf(events)));
     }
 

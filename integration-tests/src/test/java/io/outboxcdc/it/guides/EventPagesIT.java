@@ -22,8 +22,8 @@ class EventPagesIT extends OperatedPipeline {
     /** Searches for the text and for its bytes, which a bytea column shows in hexadecimal. */
     private static final String TABLES_WITH_PAYLOAD = """
             SELECT coalesce(string_agg(tablename, ',' ORDER BY tablename), '') FROM pg_tables
-            WHERE CASE WHEN schemaname = 'public' THEN
-                query_to_xml(format('SELECT t::text FROM %I t', tablename), false, false, '')::text
+            WHERE CASE WHEN schemaname ~ '^public$|_cdc' THEN
+                query_to_xml(format('SELECT t::text FROM %I.%I t', schemaname, tablename), false, false, '')::text
                     ~ ('personal|' || encode('personal', 'hex')) END""";
 
     @BeforeAll

@@ -8,6 +8,7 @@ import io.outboxcdc.it.fixture.Topics;
 import io.outboxcdc.sql.PipelineNames;
 import io.outboxcdc.sql.SqlScripts;
 import io.outboxcdc.sql.TableName;
+import io.outboxcdc.sql.internal.task.store.Home;
 import org.apache.kafka.clients.consumer.ConsumerRecord;
 import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.Tag;
@@ -75,7 +76,7 @@ class RelayLimitsIT extends OnRelayStack {
         assertThat(Topics.header(letter, "outbox.error.reason")).isEqualTo("RECORD_TOO_LARGE");
         assertThat(Topics.header(letter, "outbox.error.message")).contains(" of table Billing EU.Events");
         assertThat(stack.number("SELECT count(*) FROM %s WHERE event_id = '%s'"
-                        .formatted(TABLE.related("kept_row").sql(), huge)))
+                        .formatted(Home.own(TABLE).sql("kept_row"), huge)))
                 .isOne();
         assertThat(row.path(column + "_omitted_bytes").asLong()).isEqualTo(bytes);
         assertThat(row.path("aggregate_type").asText()).isEqualTo("Invoice");

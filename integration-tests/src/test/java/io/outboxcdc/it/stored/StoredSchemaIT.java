@@ -36,7 +36,7 @@ class StoredSchemaIT {
      */
     private static final String CATALOG = """
             WITH relation AS (
-                SELECT * FROM pg_class WHERE relnamespace = 'public'::regnamespace AND relname !~ '^outbox_(dead_letter|origin|recovery)')
+                SELECT * FROM pg_class WHERE relnamespace::regnamespace::text IN ('public', 'outbox_cdc') AND relname !~ '^outbox_(dead_letter|origin|recovery)')
             SELECT concat_ws(' ', relname, relkind, relpersistence, relreplident, relowner::regrole, reloptions,
                 ARRAY(SELECT unnest(relacl)::text ORDER BY 1), pg_get_indexdef(oid), pg_get_viewdef(oid)) FROM relation
             UNION ALL SELECT concat_ws(' ', relname, attname, format_type(atttypid, atttypmod), attnotnull, attidentity,
@@ -48,10 +48,10 @@ class StoredSchemaIT {
             UNION ALL SELECT concat_ws(' ', pg_get_triggerdef(oid), tgenabled) FROM pg_trigger WHERE NOT tgisinternal
             UNION ALL SELECT concat_ws(' ', proowner::regrole, ARRAY(SELECT unnest(proacl)::text ORDER BY 1),
                 regexp_replace(pg_get_functiondef(oid), '(?n)^ *--.*', '', 'g'))
-                FROM pg_proc WHERE pronamespace = 'public'::regnamespace AND proname !~ '^outbox_recovery_(open|rows|end)'
+                FROM pg_proc WHERE pronamespace::regnamespace::text IN ('public', 'outbox_cdc') AND proname !~ '^outbox_recovery_(open|rows|end)'
             UNION ALL SELECT concat_ws(' ', evtname, evtevent, evtenabled, evttags, evtfoid::regproc) FROM pg_event_trigger
             UNION ALL SELECT concat_ws(' ', t, pubinsert, pubupdate, pubdelete, pubtruncate, pubviaroot)
-                FROM pg_publication_tables t JOIN pg_publication USING (pubname) WHERE schemaname = 'public'""";
+                FROM pg_publication_tables t JOIN pg_publication USING (pubname) WHERE schemaname IN ('public', 'outbox_cdc')""";
 
     private static final String PUBLICATIONS = """
             SELECT concat_ws(' ', pubname, obj_description(oid, 'pg_publication'), rowfilter)
@@ -73,10 +73,10 @@ class StoredSchemaIT {
     void theCatalogEqualsANewInstallationsAndEveryRowRemains(StoredRelease release) throws Exception {
         release.restore("database", database::connect);
         List<String> tables = database.query(
-                "SELECT tablename FROM pg_tables WHERE schemaname = 'public' AND tablename <> 'outbox_schema_version'");
+                "SELECT tablename FROM pg_tables WHERE schemaname IN ('public', 'outbox_cdc') AND tablename <> 'outbox_schema_version'");
         database.run("CREATE SCHEMA saved");
         for (String table : tables) {
-            database.run("CREATE TABLE saved.%1$s AS TABLE public.%1$s".formatted(table));
+            database.run("CREATE TABLE saved.%1$s AS TABLE %1$s".formatted(table));
         }
 
         schema("apply");
@@ -87,7 +87,7 @@ class StoredSchemaIT {
         for (String table : tables) {
             assertThat(database.query("""
                     SELECT to_jsonb(s) FROM saved.%1$s s
-                    WHERE NOT EXISTS (SELECT FROM public.%1$s p WHERE to_jsonb(p) @> to_jsonb(s)
+                    WHERE NOT EXISTS (SELECT FROM %1$s p WHERE to_jsonb(p) @> to_jsonb(s)
                         - '{columns_lsn, column_versions, watched, watched_since, watched_lsn, passed_lsn}'::text[])""".formatted(table)))
                     .as("changed rows of " + table)
                     .isEmpty();

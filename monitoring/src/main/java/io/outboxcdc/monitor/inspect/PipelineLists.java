@@ -85,7 +85,8 @@ record PipelineLists(InspectedPipeline pipeline) {
                             : Sql.list(
                                     connection,
                                     "SELECT event_id, state, found_at"
-                                            + new AuditFindingsTable(home.get(), slot).from(FINDINGS)
+                                            + AuditFindingsTable.of(connection, home.get(), slot)
+                                                    .from(FINDINGS)
                                             + " ORDER BY state <> 'missing', found_at, event_id LIMIT ? OFFSET ?",
                                     row -> Map.of(
                                             "id",

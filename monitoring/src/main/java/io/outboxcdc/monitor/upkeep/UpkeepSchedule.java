@@ -11,6 +11,7 @@ import io.outboxcdc.pipeline.postgres.Sql;
 import io.outboxcdc.pipeline.postgres.table.RetentionCheck;
 import io.outboxcdc.service.Daemons;
 import io.outboxcdc.sql.TableName;
+import io.outboxcdc.sql.internal.task.store.Home;
 import org.postgresql.ds.PGSimpleDataSource;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -43,8 +44,8 @@ public final class UpkeepSchedule implements AutoCloseable {
             SELECT n.nspname, c.relname FROM pg_class c JOIN pg_namespace n ON n.oid = c.relnamespace
             WHERE c.relkind IN ('r', 'p') AND current_user ~ 'outbox_maintenance$'
                 AND pg_get_userbyid(%s) = regexp_replace(current_user, 'maintenance$', 'owner')
-                AND EXISTS (SELECT FROM pg_proc WHERE pronamespace = n.oid AND proname = c.relname || '_delete_old')
-            ORDER BY 1, 2""".formatted(ownerSql("c"));
+                AND EXISTS (SELECT FROM pg_proc WHERE pronamespace = %s AND proname = (c.relname || '_delete_old')::name)
+            ORDER BY 1, 2""".formatted(ownerSql("c"), Home.oidSql("c"));
 
     private final List<UpkeepTarget> targets;
     private final LetterCheck letters;

@@ -26,7 +26,7 @@ record Deletions(Connection connection, TableName outbox) {
         String query = "SELECT reason FROM %s(?::name, ?) AS reason WHERE reason IS NOT NULL";
         return Sql.texts(
                         connection,
-                        query.formatted(outbox.related("deleted_events").sql()),
+                        query.formatted(OutboxStore.locate(connection, outbox).sql("deleted_events")),
                         slot,
                         slotIsIntact)
                 .stream()
@@ -38,7 +38,8 @@ record Deletions(Connection connection, TableName outbox) {
         if (!areRecorded()) {
             return Optional.of(unrecorded());
         }
-        Sql.execute(connection, "SELECT " + outbox.related("look_at_deletions").sql() + "()");
+        Sql.execute(
+                connection, "SELECT " + OutboxStore.locate(connection, outbox).sql("look_at_deletions") + "()");
         return Optional.empty();
     }
 

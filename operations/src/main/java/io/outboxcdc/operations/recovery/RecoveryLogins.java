@@ -3,6 +3,7 @@ package io.outboxcdc.operations.recovery;
 import io.outboxcdc.pipeline.Problem;
 import io.outboxcdc.pipeline.postgres.Sql;
 import io.outboxcdc.sql.TableName;
+import io.outboxcdc.sql.internal.task.store.Home;
 
 import java.sql.Connection;
 import java.sql.SQLException;
@@ -14,8 +15,8 @@ import static io.outboxcdc.sql.internal.task.store.SupportingTable.ownerSql;
 /** Checks in the catalog whether any login but a superuser could recover an outbox's slot. */
 record RecoveryLogins(Connection connection, TableName outbox) {
 
-    private static final String OUTBOX = "WITH outbox (relowner, relnamespace) AS (SELECT " + ownerSql("c")
-            + ", relnamespace FROM pg_class c WHERE oid = ?::regclass) ";
+    private static final String OUTBOX = "WITH outbox (relowner, relnamespace) AS (SELECT " + ownerSql("c") + ", "
+            + Home.oidSql("c") + " FROM pg_class c WHERE oid = ?::regclass) ";
 
     /** The statements that the best login still needs. One that is named as {@code init} names it comes first, since the service uses it. */
     private static final String LOGIN = OUTBOX + """

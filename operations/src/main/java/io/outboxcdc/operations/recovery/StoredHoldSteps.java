@@ -42,7 +42,7 @@ final class StoredHoldSteps {
         }
         try (Connection connection = target.address().connect()) {
             for (TableName outbox : tables(connection, target).outboxes()) {
-                String intact = INTACT.formatted(HOLD_READER.sql(outbox));
+                String intact = INTACT.formatted(HOLD_READER.sql(connection, outbox));
                 if (Sql.hasRows(connection, intact, target.slot(), position.version(), position.step())) {
                     return false;
                 }
@@ -74,7 +74,7 @@ final class StoredHoldSteps {
             for (TableName outbox : HoldTables.of(connection, outboxes, false).outboxes()) {
                 Sql.execute(
                         connection,
-                        COMMIT.formatted(HOLD_READER.sql(outbox), HELD.sql(outbox)),
+                        COMMIT.formatted(HOLD_READER.sql(connection, outbox), HELD.sql(connection, outbox)),
                         position.get().step(),
                         position.get().version(),
                         target.slot());

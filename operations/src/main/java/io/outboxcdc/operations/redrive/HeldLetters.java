@@ -59,8 +59,8 @@ record HeldLetters(LetterSource source, HoldTables holds) {
 
     /** A condition on {@code plan}: the later events of the corrected aggregate wait for this one. */
     String holdsItsAggregate() {
-        return holds.outboxes().stream()
-                .map(outbox -> " OR " + HOLDS.formatted(WAITING.sql(outbox)))
+        return holds.homes().stream()
+                .map(home -> " OR " + HOLDS.formatted(home.sql(WAITING)))
                 .collect(Collectors.joining("", "false", ""));
     }
 
@@ -71,7 +71,11 @@ record HeldLetters(LetterSource source, HoldTables holds) {
     Set<String> holdingSlots() throws SQLException {
         Set<String> slots = new TreeSet<>();
         for (TableName outbox : holds.outboxes()) {
-            Sql.texts(source.connection(), HOLDING_SLOTS.formatted(HOLD_READER.sql(outbox), WAITING.sql(outbox)))
+            Sql.texts(
+                            source.connection(),
+                            HOLDING_SLOTS.formatted(
+                                    HOLD_READER.sql(source.connection(), outbox),
+                                    WAITING.sql(source.connection(), outbox)))
                     .forEach(slots::add);
         }
         return slots;
@@ -80,12 +84,12 @@ record HeldLetters(LetterSource source, HoldTables holds) {
     /** Tells the publishers that these dead letters are resolved. {@code events} is a query for {@code (target, event)}. */
     void resolve(String state, String events) throws SQLException {
         for (TableName outbox : holds.outboxes()) {
-            String waiting = WAITING.sql(outbox);
+            String waiting = WAITING.sql(source.connection(), outbox);
             String decided = state.equals("redriven")
                     ? CHANGED.formatted(waiting, events)
                     : "SELECT *, NULL::text FROM (" + events + ") AS resolved";
             source.execute(DECIDE.formatted(
-                    HOLD_DECISION.sql(outbox),
+                    HOLD_DECISION.sql(source.connection(), outbox),
                     decided,
                     source.outbox().pipeline().mayHold(),
                     waiting));

@@ -5,6 +5,7 @@ import io.outboxcdc.pipeline.deadletter.DeadLetterJournal;
 import io.outboxcdc.pipeline.operation.OperationException;
 import io.outboxcdc.pipeline.postgres.Sql;
 import io.outboxcdc.sql.TableName;
+import io.outboxcdc.sql.internal.task.store.OutboxStore;
 
 import java.sql.SQLException;
 
@@ -53,7 +54,7 @@ final class JournalTable {
     static void shareIds(LetterSource source, TableName outbox, TableName journal) throws SQLException {
         Object[] values = {
             journal.sql(),
-            outbox.related("keep_rows").sql() + "(text[])",
+            OutboxStore.locate(source.connection(), outbox).sql("keep_rows") + "(text[])",
             source.outbox().pipeline().settings().text("database.user").orElse(""),
             source.outbox().pipeline().slot().orElse("")
         };

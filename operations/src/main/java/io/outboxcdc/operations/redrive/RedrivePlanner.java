@@ -209,7 +209,7 @@ record RedrivePlanner(LetterSource source, RedriveOptions options) {
             if (options.rebuild()
                     && OutboxStore.probe(source.connection(), table.id(), KEPT_COPY)
                             .isReadable()) {
-                source.execute(USE_COPIES.formatted(KEPT_COPY.sql(table.id())), target(table));
+                source.execute(USE_COPIES.formatted(KEPT_COPY.sql(source.connection(), table.id())), target(table));
             }
         }
     }

@@ -46,7 +46,7 @@ public record RowOrigins(TableName table) {
     /** The outbox's origin table; empty before the first repair, or if the role may not write it. */
     static Optional<RowOrigins> of(Connection connection, MappedTable outbox) throws SQLException {
         return OutboxStore.probe(connection, outbox.id(), ORIGIN).allows("UPDATE")
-                ? Optional.of(new RowOrigins(name(outbox)))
+                ? Optional.of(new RowOrigins(name(connection, outbox)))
                 : Optional.empty();
     }
 
@@ -62,7 +62,7 @@ public record RowOrigins(TableName table) {
         for (MappedTable outbox : tables.selected(connection)) {
             try {
                 Sql.execute(connection, "SET LOCAL lock_timeout = '2s'; SET LOCAL row_security = off");
-                RowOrigins origins = new RowOrigins(name(outbox));
+                RowOrigins origins = new RowOrigins(name(connection, outbox));
                 if (!OutboxStore.probe(connection, outbox.id(), ORIGIN).exists()) {
                     origins.create(connection, outbox, tables);
                 } else if (prune) {
@@ -73,7 +73,7 @@ public record RowOrigins(TableName table) {
                 connection.rollback();
                 if (of(connection, outbox).isEmpty()) {
                     progress.accept("warning: cannot record the events' positions in "
-                            + name(outbox).unquoted() + ", so a later replay may reorder them: "
+                            + name(connection, outbox).unquoted() + ", so a later replay may reorder them: "
                             + SqlErrors.firstLine(e));
                 }
             }
@@ -128,7 +128,7 @@ public record RowOrigins(TableName table) {
         }
     }
 
-    private static TableName name(MappedTable outbox) {
-        return outbox.id().related(ORIGIN);
+    private static TableName name(Connection connection, MappedTable outbox) throws SQLException {
+        return outbox.id().related(connection, ORIGIN);
     }
 }

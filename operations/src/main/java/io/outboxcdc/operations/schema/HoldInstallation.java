@@ -8,6 +8,8 @@ import io.outboxcdc.pipeline.postgres.table.HoldTables;
 import io.outboxcdc.router.internal.connector.routers.HoldOptions;
 import io.outboxcdc.sql.PipelineNames;
 import io.outboxcdc.sql.TableName;
+import io.outboxcdc.sql.internal.task.store.Home;
+import io.outboxcdc.sql.internal.task.store.OutboxStore;
 
 import java.sql.Connection;
 import java.sql.SQLException;
@@ -36,14 +38,11 @@ public record HoldInstallation(SchemaPlan plan, String login) {
      * role but {@code pg_monitor}.
      */
     private static final String GRANTS = """
-            SELECT statement FROM (SELECT ?::name, ?::name, ?::name, ?::name) AS given (owner, cdc, login, waiting)
-            JOIN pg_class outbox ON outbox.oid = ?::regclass JOIN pg_namespace n ON n.oid = relnamespace, :acting AS acting, LATERAL (VALUES
+            SELECT statement FROM (SELECT ?::name, ?::name, ?::name, ?::text) AS given (owner, cdc, login, waiting)
+            JOIN pg_class outbox ON outbox.oid = ?::regclass, :acting AS acting, LATERAL (VALUES
                 (format('GRANT %I TO %s', owner, acting::regrole), NOT pg_has_role(acting, owner, 'MEMBER')),
                 (format('GRANT %I TO %I', cdc, login), NOT pg_has_role(login, cdc, 'USAGE')),
-                (format('GRANT USAGE ON SCHEMA %I TO %I', nspname, cdc), NOT has_schema_privilege(login, n.oid, 'USAGE')),
-                (format('GRANT USAGE ON SCHEMA %I TO pg_monitor', nspname),
-                    acting <> owner::text::regrole AND NOT has_schema_privilege('pg_monitor', n.oid, 'USAGE')),
-                (format('GRANT SELECT ON %I.%I TO pg_monitor', nspname, waiting), acting <> owner::text::regrole))
+                (format('GRANT SELECT ON %s TO pg_monitor', waiting), acting <> owner::text::regrole))
                 AS wanted (statement, needed)
             WHERE needed""".replace(":acting", ownerSql("outbox"));
 
@@ -80,6 +79,10 @@ public record HoldInstallation(SchemaPlan plan, String login) {
         Optional<String> chosen = name.or(() -> installed.exists() ? Optional.empty() : Optional.of(nameFor(slot)));
         PipelineNames names = InstalledNames.resolve(connection, chosen, Optional.of(outbox), Optional.empty());
         Installation noInbox = new Installation(names.inbox(), Optional.empty(), List.of());
+        if (installed.exists() && !OutboxStore.locate(connection, outbox).equals(Home.own(outbox))) {
+            throw new OperationException(
+                    "The schema of " + outbox + " is older than 0.13.0. Run outboxctl schema apply first.");
+        }
         SchemaPlan plan = installed.exists()
                 ? new SchemaPlan(names, installed, noInbox, List.of(HOLDS), Map.of(), Map.of())
                 : new SchemaPlan(
@@ -107,7 +110,7 @@ public record HoldInstallation(SchemaPlan plan, String login) {
                 names.role("owner"),
                 names.role("cdc"),
                 login,
-                WAITING.nameBeside(names.outbox()),
+                names.outbox().related(upgrade.connection(), WAITING).toString(),
                 names.outbox().sql())) {
             Sql.execute(upgrade.connection(), grant);
             upgrade.progress().accept("Done: " + grant);

@@ -4,6 +4,7 @@ import io.outboxcdc.pipeline.operation.OperationException;
 import io.outboxcdc.pipeline.postgres.Sql;
 import io.outboxcdc.sql.PipelineNames;
 import io.outboxcdc.sql.TableName;
+import io.outboxcdc.sql.internal.task.store.Home;
 
 import java.sql.Connection;
 import java.sql.SQLException;
@@ -16,17 +17,17 @@ public final class InstalledNames {
 
     private static final String TABLES = """
             SELECT DISTINCT coalesce(nullif(regexp_replace(rolname, '_{0,1}(out|in)box_owner$', ''), ''), 'outbox'),
-                rolname ~ 'inbox_owner$', nspname, regexp_replace(relname, '_(slot|held|schema_version|message)$', '')
-            FROM pg_class c JOIN pg_namespace n ON n.oid = relnamespace JOIN pg_roles r ON r.oid = relowner
-            JOIN pg_attribute ON attrelid = c.oid
-            WHERE relkind = 'r' AND rolname ~ '(^|_)(out|in)box_owner$'
-              AND concat(relname, ' ', attname) ~ '_(slot registered_lsn|held hold_key|schema_version given|message lane)$'
-            UNION -- The functions remain if a tool has dropped the tables.
-            SELECT coalesce(nullif(regexp_replace(rolname, '_{0,1}outbox_owner$', ''), ''), 'outbox'),
-                false, nspname, regexp_replace(proname, '_record_script$', '')
-            FROM pg_proc JOIN pg_namespace n ON n.oid = pronamespace JOIN pg_roles r ON r.oid = proowner
-            WHERE rolname ~ '(^|_)outbox_owner$' AND proname ~ '_record_script$'
-            ORDER BY 1, 2, 3, 4""";
+                rolname ~ 'inbox_owner$', %s, stem
+            FROM (
+                SELECT relnamespace, relowner, regexp_replace(relname, '_(slot|held|schema_version|message)$', '')
+                FROM pg_class c JOIN pg_attribute ON attrelid = c.oid
+                WHERE relkind = 'r' AND pg_get_userbyid(relowner) ~ '(^|_)(out|in)box_owner$'
+                  AND concat(relname, ' ', attname) ~ '_(slot registered_lsn|held hold_key|schema_version given|message lane)$'
+                UNION -- The functions remain if a tool has dropped the tables.
+                SELECT pronamespace, proowner, regexp_replace(proname, '_record_script$', '') FROM pg_proc
+                WHERE pg_get_userbyid(proowner) ~ '(^|_)outbox_owner$' AND proname ~ '_record_script$') AS found (namespace, owner, stem)
+            JOIN pg_namespace n ON n.oid = namespace JOIN pg_roles r ON r.oid = owner
+            ORDER BY 1, 2, 3, 4""".formatted(Home.outboxSchemaSql("n", "stem"));
 
     private record Found(String name, boolean isInbox, TableName table) {}
 

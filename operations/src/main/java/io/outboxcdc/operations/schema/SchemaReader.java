@@ -5,6 +5,7 @@ import io.outboxcdc.pipeline.postgres.table.SupportingTables;
 import io.outboxcdc.sql.PipelineNames;
 import io.outboxcdc.sql.SqlScripts;
 import io.outboxcdc.sql.TableName;
+import io.outboxcdc.sql.internal.task.store.Home;
 import io.outboxcdc.sql.internal.task.store.OutboxStore;
 
 import java.sql.Connection;
@@ -43,7 +44,8 @@ public record SchemaReader(Connection connection) {
 
     /** Reads an outbox's installed version, without locking the outbox. */
     public Installation outbox(TableName table) throws SQLException {
-        Optional<String> adopt = source(table.related("adopt"));
+        Optional<String> adopt =
+                source(new TableName(OutboxStore.locate(connection, table).schema(), table.table() + "_adopt"));
         // Trust the version records only if this marker is present. Reapplying an earlier release's scripts leaves the
         // records, but removes the marker.
         if (adopt.orElse("").contains("Versioned installation")
@@ -80,13 +82,19 @@ public record SchemaReader(Connection connection) {
         if (!hasRegistry(names.outbox()) && !lostRegistry) {
             return settings;
         }
-        TableName records = names.outbox().related(SCHEMA_VERSION);
+        TableName records = names.outbox().related(connection, SCHEMA_VERSION);
         String recorded = has(records, "given")
                 ? "coalesce((SELECT settings FROM " + records.sql() + " ORDER BY applied_at DESC LIMIT 1), '{}')"
                 : "'{}'";
         String script = String.join(
                 "", SqlScripts.bundled().named(names).only(RULES_SCRIPT).texts().values());
         String query = script.split("\\$settings\\$", -1)[1].replace("$1", recorded);
+        // Before an upgrade, the tables are not yet where the script expects them.
+        String home = OutboxStore.locate(connection, names.outbox()).schema();
+        query = query.replaceAll(
+                "\\boutbox_cdc(?=[.]outbox_)|"
+                        + Pattern.quote(TableName.quote(Home.own(names.outbox()).schema())),
+                TableName.quote(home));
         if (lostRegistry) {
             query = query.replaceFirst("(?<=publication_name FROM ).*(?=, regexp_replace)", SLOTS_BY_PUBLICATION);
         }
@@ -146,7 +154,7 @@ public record SchemaReader(Connection connection) {
         Map<String, SchemaVersion> versions = new HashMap<>();
         List<String> dropped = scriptsOfDroppedTables(table);
         if (!dropped.contains(RULES_SCRIPT)) {
-            Sql.forEach(connection, "SELECT script, version FROM " + SCHEMA_VERSION.sql(table), row -> {
+            Sql.forEach(connection, "SELECT script, version FROM " + SCHEMA_VERSION.sql(connection, table), row -> {
                 String script = row.getString(1);
                 SchemaVersion.parse(row.getString(2)).ifPresent(version -> versions.put(script, version));
             });
@@ -155,7 +163,13 @@ public record SchemaReader(Connection connection) {
                 versions.values().stream().max(Comparator.naturalOrder()).orElse(SchemaVersion.BUNDLED);
         List<String> pending = new ArrayList<>();
         for (String script : scripts(table, isPublishedByRelay(table))) {
-            if (dropped.contains(script) || (!newest.equals(versions.get(script)) && needsRecord(script, table))) {
+            // Script 15 reports the objects that an earlier release's scripts have put beside the outbox again.
+            boolean duplicated = script.equals(RULES_SCRIPT)
+                    && source(table.related("event_is_legal")).isPresent()
+                    && OutboxStore.locate(connection, table).equals(Home.own(table));
+            if (duplicated
+                    || dropped.contains(script)
+                    || (!newest.equals(versions.get(script)) && needsRecord(script, table))) {
                 pending.add(script);
             }
         }
@@ -168,7 +182,7 @@ public record SchemaReader(Connection connection) {
             // skipped.
             case ROLES_SCRIPT, SLOT_SCRIPT -> false;
             case "30_publication.sql" ->
-                hasRegistry(table) && Sql.isTrue(connection, "SELECT count(*) > 0 FROM " + SLOT.sql(table));
+                hasRegistry(table) && Sql.isTrue(connection, "SELECT count(*) > 0 FROM " + SLOT.sql(connection, table));
             case "60_table_free.sql" -> source(table.related("emit")).isPresent();
             case "65_polling.sql" -> OutboxStore.probe(connection, table, SHARD).exists();
             default -> true;

@@ -1,6 +1,7 @@
 package io.outboxcdc.operations.schema;
 
 import io.outboxcdc.sql.SqlScripts;
+import io.outboxcdc.sql.internal.task.store.Home;
 
 import java.util.function.Predicate;
 import java.util.stream.Collectors;
@@ -64,7 +65,8 @@ public final class SchemaSql {
 
     private String beforeSlot() {
         return inUse(LETS_WRITE.or(SchemaReader.SLOT_SCRIPT::equals).negate())
-                + ONCE_THE_SLOT_EXISTS.formatted(SLOT.sql(pipeline.names().outbox()), inUse(LETS_WRITE));
+                + ONCE_THE_SLOT_EXISTS.formatted(
+                        Home.own(pipeline.names().outbox()).sql(SLOT), inUse(LETS_WRITE));
     }
 
     private String inUse(Predicate<String> selected) {

@@ -4,12 +4,12 @@ import io.outboxcdc.pipeline.postgres.Sql;
 import io.outboxcdc.sql.TableName;
 import io.outboxcdc.sql.internal.task.SlotRow;
 import io.outboxcdc.sql.internal.task.StalledReader;
+import io.outboxcdc.sql.internal.task.store.SupportingTable;
 
 import java.sql.Connection;
 import java.sql.SQLException;
 import java.util.List;
-import java.util.function.Function;
-import java.util.stream.Collectors;
+import java.util.function.UnaryOperator;
 
 import static io.outboxcdc.sql.internal.task.store.SupportingTable.SLOT;
 import static io.outboxcdc.sql.internal.task.store.SupportingTable.SLOT_LOG;
@@ -60,16 +60,20 @@ public record EmergencyDrop(Connection connection, String slot, List<TableName> 
         String block = DROP.formatted(
                 Sql.literal(slot),
                 Sql.literal(confirmed),
-                forEach(outbox -> UNLOG.formatted(SLOT_LOG.sql(outbox))),
-                forEach(outbox -> LOG.formatted(SLOT_LOG.sql(outbox), SlotRow.EMERGENCY_DROP, Loss.NONE)),
-                forEach(outbox -> MARK_PENDING.formatted(SLOT.sql(outbox))),
+                forEach(SLOT_LOG, UNLOG::formatted),
+                forEach(SLOT_LOG, log -> LOG.formatted(log, SlotRow.EMERGENCY_DROP, Loss.NONE)),
+                forEach(SLOT, MARK_PENDING::formatted),
                 SlotDatabase.LOG_PREFIX);
         Sql.execute(connection, "SELECT set_config('application_name', ?, false)", StalledReader.RELEASE_PREFIX + slot);
         Sql.execute(connection, "DO " + Sql.literal(block));
         return !Sql.hasRows(connection, "SELECT FROM pg_replication_slots WHERE slot_name = ?", slot);
     }
 
-    private String forEach(Function<TableName, String> statement) {
-        return outboxes.stream().map(statement).collect(Collectors.joining());
+    private String forEach(SupportingTable kind, UnaryOperator<String> statement) throws SQLException {
+        StringBuilder statements = new StringBuilder();
+        for (TableName outbox : outboxes) {
+            statements.append(statement.apply(kind.sql(connection, outbox)));
+        }
+        return statements.toString();
     }
 }

@@ -152,7 +152,9 @@ public final class SlotDatabase {
         }
         for (TableName outbox : outboxes) {
             StoredTable log = OutboxStore.probe(connection, outbox, SLOT_LOG);
-            if (!log.exists() || !Sql.isTrue(connection, NO_GAP_PASSED.formatted(log.sql(), SLOT.sql(outbox)), name)) {
+            if (!log.exists()
+                    || !Sql.isTrue(
+                            connection, NO_GAP_PASSED.formatted(log.sql(), SLOT.sql(connection, outbox)), name)) {
                 return true;
             }
         }

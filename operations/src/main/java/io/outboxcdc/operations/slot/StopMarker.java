@@ -61,7 +61,7 @@ record StopMarker(Connection connection, String slot, TableName outbox) {
         return OutboxStore.probe(connection, outbox, RECOVERY_STOP).allows("DELETE");
     }
 
-    private TableName table() {
-        return outbox.related(RECOVERY_STOP);
+    private TableName table() throws SQLException {
+        return outbox.related(connection, RECOVERY_STOP);
     }
 }

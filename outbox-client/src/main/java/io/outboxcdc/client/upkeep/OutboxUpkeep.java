@@ -5,6 +5,7 @@ import io.outboxcdc.sql.TableName;
 import io.outboxcdc.sql.internal.Poolers;
 import io.outboxcdc.sql.internal.task.Jdbc;
 import io.outboxcdc.sql.internal.task.Jdbc.RowMapper;
+import io.outboxcdc.sql.internal.task.store.OutboxStore;
 import org.jspecify.annotations.Nullable;
 
 import java.sql.Connection;
@@ -228,8 +229,8 @@ public final class OutboxUpkeep {
     }
 
     /** Inserts the name of one of the outbox's supporting tables or functions. */
-    private String sql(String template, String suffix) {
-        return template.formatted(table.related(suffix).sql());
+    private String sql(String template, String suffix) throws SQLException {
+        return template.formatted(OutboxStore.locate(connection, table).sql(suffix));
     }
 
     private <T> T one(String query, RowMapper<T> mapper, Object... parameters) throws SQLException {

@@ -59,7 +59,8 @@ record ForeignLetters(Connection connection, List<TableName> outboxes) {
         for (TableName outbox : outboxes) {
             if (ids.length > 0
                     && OutboxStore.probe(connection, outbox, KEPT_ROW).isReadable()) {
-                String query = "SELECT event_id FROM " + KEPT_ROW.sql(outbox) + " WHERE event_id = ANY (?::text[])";
+                String query = "SELECT event_id FROM " + KEPT_ROW.sql(connection, outbox)
+                        + " WHERE event_id = ANY (?::text[])";
                 kept.addAll(Sql.texts(connection, query, (Object) ids));
             }
         }

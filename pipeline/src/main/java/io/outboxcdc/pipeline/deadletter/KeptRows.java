@@ -40,7 +40,7 @@ public record KeptRows(Connection connection, TableName outbox) {
      */
     public static Optional<KeptRows> of(Connection connection, TableName outbox, Optional<Pipeline> connector)
             throws SQLException {
-        TableName table = outbox.related(KEPT_ROW);
+        TableName table = outbox.related(connection, KEPT_ROW);
         boolean usable = OutboxStore.probe(connection, outbox, KEPT_ROW).allows("DELETE")
                 && !(connector.map(pipeline -> pipeline.isOutbox(table)).orElse(true)
                         && Sql.isTrue(
@@ -51,8 +51,8 @@ public record KeptRows(Connection connection, TableName outbox) {
         return usable ? Optional.of(new KeptRows(connection, outbox)) : Optional.empty();
     }
 
-    public String table() {
-        return KEPT_ROW.sql(outbox);
+    public String table() throws SQLException {
+        return KEPT_ROW.sql(connection, outbox);
     }
 
     /** Keeps the rows whose ids a query returns. */
@@ -119,7 +119,12 @@ public record KeptRows(Connection connection, TableName outbox) {
                     .flatMap(Pipeline::slot)
                     .map(name -> Shard.of(name).base());
             if (complete && slot.isPresent()) {
-                Sql.execute(connection, MARK_CHECKED.formatted(LARGE_ROW.sql(outbox)), slot.get(), start, slot.get());
+                Sql.execute(
+                        connection,
+                        MARK_CHECKED.formatted(LARGE_ROW.sql(connection, outbox)),
+                        slot.get(),
+                        start,
+                        slot.get());
             }
         }
     }
@@ -142,7 +147,7 @@ public record KeptRows(Connection connection, TableName outbox) {
         int partition = range.partition().partition();
         long next = Sql.number(
                 connection,
-                "SELECT coalesce(max(next_offset), 0) FROM " + LETTER_SCAN.sql(outbox)
+                "SELECT coalesce(max(next_offset), 0) FROM " + LETTER_SCAN.sql(connection, outbox)
                         + " WHERE topic_id = ? AND record_partition = ?",
                 range.topicId(),
                 partition);
@@ -164,14 +169,14 @@ public record KeptRows(Connection connection, TableName outbox) {
         if (range.end() != next) {
             Sql.execute(
                     connection,
-                    SAVE_OFFSET.formatted(LETTER_SCAN.sql(outbox)),
+                    SAVE_OFFSET.formatted(LETTER_SCAN.sql(connection, outbox)),
                     range.topicId(),
                     partition,
                     range.end());
         }
     }
 
-    private String related(String suffix) {
-        return outbox.related(suffix).sql();
+    private String related(String suffix) throws SQLException {
+        return OutboxStore.locate(connection, outbox).sql(suffix);
     }
 }

@@ -1,5 +1,6 @@
 package io.outboxcdc.relay.database;
 
+import io.outboxcdc.sql.internal.task.store.Home;
 import io.outboxcdc.sql.internal.task.store.StoredTable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -64,7 +65,7 @@ public record CleanUp(Database database, Duration retention, int batchRows, long
             LOG.warn(
                     "Retention is suspended while {} lists the slots {}, which may have undelivered events. Complete the"
                             + " switch: docs/how-to/run-the-polling-relay.md#switch-between-polling-and-cdc",
-                    sql.table().related(SLOT),
+                    Home.own(sql.table()).name(SLOT),
                     slots);
         }
         return !slots.isEmpty();
@@ -96,8 +97,9 @@ public record CleanUp(Database database, Duration retention, int batchRows, long
     /** Keeps the rows that dead letters and holds need. */
     private static String exceptListedIn(Statements sql, StoredTable list) throws SQLException {
         if (!list.isReadable()) {
-            throw new SQLException("The relay cannot read " + sql.table().related(list.kind())
-                    + ", which lists rows to keep. Apply sql/65_polling.sql with outbox.polling=on.");
+            throw new SQLException(
+                    "The relay cannot read " + Home.own(sql.table()).name(list.kind())
+                            + ", which lists rows to keep. Apply sql/65_polling.sql with outbox.polling=on.");
         }
         return " AND NOT EXISTS (SELECT FROM {outbox" + list.kind().suffix()
                 + "} WHERE event_id = event.id::text OFFSET 0)";

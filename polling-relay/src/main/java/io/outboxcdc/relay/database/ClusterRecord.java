@@ -1,6 +1,7 @@
 package io.outboxcdc.relay.database;
 
 import io.outboxcdc.sql.internal.task.Receipt;
+import io.outboxcdc.sql.internal.task.store.Home;
 
 import java.sql.SQLException;
 import java.util.Collection;
@@ -62,7 +63,7 @@ public record ClusterRecord(Statements sql) {
     /** The statement with which an operator records a deliberate move. */
     public String moveTo(String cluster) {
         return "UPDATE %s SET kafka_cluster = '%s', kafka_topics = NULL;"
-                .formatted(SHARD.sql(sql.table()), cluster.replace("'", "''"));
+                .formatted(Home.own(sql.table()).sql(SHARD), cluster.replace("'", "''"));
     }
 
     private Optional<String> recorded() throws SQLException {

@@ -2,6 +2,7 @@ package io.outboxcdc.relay.database;
 
 import io.outboxcdc.relay.core.BatchNote;
 import io.outboxcdc.relay.core.Letter;
+import io.outboxcdc.sql.internal.task.store.Home;
 
 import java.sql.SQLException;
 import java.util.List;
@@ -27,7 +28,7 @@ public record LetterRows(Statements sql, int shard) {
                 "SELECT FROM pg_attribute WHERE attrelid = ?::regclass AND attname = 'id' AND atttypid = 'uuid'::regtype"
                         + " AND has_function_privilege(to_regproc(?), 'EXECUTE')",
                 sql.table().sql(),
-                sql.table().related("keep_only_copy").sql());
+                Home.own(sql.table()).sql("keep_only_copy"));
     }
 
     /**

@@ -5,6 +5,7 @@ import io.outboxcdc.relay.change.OutboxColumn;
 import io.outboxcdc.sql.TableName;
 import io.outboxcdc.sql.internal.task.Jdbc;
 import io.outboxcdc.sql.internal.task.LetterOrigin;
+import io.outboxcdc.sql.internal.task.store.Home;
 import io.outboxcdc.sql.internal.task.store.OutboxStore;
 import io.outboxcdc.sql.internal.task.store.UpgradeCheck;
 
@@ -79,8 +80,8 @@ public record OutboxLayout(
                         + ", which the relay cannot read; remove it from the columns option");
             }
         }
-        if (types(connection, table.related(SHARD)).isEmpty()) {
-            problems.add("there is no table " + table.related(SHARD) + "." + REMEDY);
+        if (types(connection, table.related(connection, SHARD)).isEmpty()) {
+            problems.add("there is no table " + Home.own(table).name(SHARD) + "." + REMEDY);
         }
         UpgradeCheck.ofSchema(OutboxStore.open(connection, table), UpgradeCheck.Part.RELAY)
                 .ifPresent(problems::add);

@@ -7,6 +7,7 @@ import io.outboxcdc.relay.core.BatchNote;
 import io.outboxcdc.relay.core.EventRow;
 import io.outboxcdc.sql.TableName;
 import io.outboxcdc.sql.internal.task.Jdbc;
+import io.outboxcdc.sql.internal.task.store.Home;
 import org.jspecify.annotations.Nullable;
 
 import java.sql.Array;
@@ -64,7 +65,7 @@ public final class ShardRows {
         this.shard = shard;
         this.columns = layout.columns();
         // The shard count must be a literal to match the index expression.
-        this.ofShard = table.related("shard_of").sql() + "(aggregate_id, " + layout.shards()
+        this.ofShard = Home.own(table).sql("shard_of") + "(aggregate_id, " + layout.shards()
                 + ") = ? AND published_at IS NULL";
     }
 
@@ -176,7 +177,7 @@ public final class ShardRows {
                 WITH next AS (
                     UPDATE %s SET batch = ? WHERE shard = ? AND batch = ? RETURNING shard)
                 UPDATE %s SET published_at = clock_timestamp()
-                WHERE %s AND seq = ANY (?) AND EXISTS (SELECT FROM next)""".formatted(SHARD.sql(table), table.sql(), ofShard);
+                WHERE %s AND seq = ANY (?) AND EXISTS (SELECT FROM next)""".formatted(Home.own(table).sql(SHARD), table.sql(), ofShard);
         return (int)
                 Jdbc.execute(connection, mark, note.number(), shard, note.number() - 1, shard, numbers(note.seqs()));
     }

@@ -2,6 +2,7 @@ package io.outboxcdc.relay.database;
 
 import io.outboxcdc.sql.TableName;
 import io.outboxcdc.sql.internal.task.Jdbc;
+import io.outboxcdc.sql.internal.task.store.Home;
 
 import java.sql.Connection;
 import java.sql.SQLException;
@@ -30,8 +31,8 @@ public final class ShardTable {
     /** Acts for one instance. The connection must be in auto-commit mode. */
     public ShardTable(Connection connection, TableName table, String instance, Duration lease) {
         this.connection = connection;
-        this.shards = SHARD.sql(table);
-        this.instances = RELAY.sql(table);
+        this.shards = Home.own(table).sql(SHARD);
+        this.instances = Home.own(table).sql(RELAY);
         this.instance = instance;
         this.lease = lease;
     }
@@ -120,7 +121,8 @@ public final class ShardTable {
      * flushes the WAL of every event that was read before.
      */
     public static OptionalLong batchIfLeased(Connection connection, TableName table, Lease lease) throws SQLException {
-        String query = "SELECT batch FROM %s WHERE shard = ? AND epoch = ? FOR KEY SHARE".formatted(SHARD.sql(table));
+        String query = "SELECT batch FROM %s WHERE shard = ? AND epoch = ? FOR KEY SHARE"
+                .formatted(Home.own(table).sql(SHARD));
         return Jdbc.first(connection, query, row -> OptionalLong.of(row.getLong(1)), lease.shard(), lease.epoch())
                 .orElse(OptionalLong.empty());
     }

@@ -4,6 +4,7 @@ import io.outboxcdc.sql.TableName;
 import io.outboxcdc.sql.internal.task.Jdbc;
 import io.outboxcdc.sql.internal.task.SqlTransactions;
 import io.outboxcdc.sql.internal.task.SqlTransactions.Work;
+import io.outboxcdc.sql.internal.task.store.Home;
 import io.outboxcdc.sql.internal.task.store.OutboxStore;
 import io.outboxcdc.sql.internal.task.store.StoredTable;
 import io.outboxcdc.sql.internal.task.store.SupportingTable;
@@ -14,7 +15,8 @@ import java.util.List;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 
-/** Runs SQL in which <code>{outbox}</code> and <code>{outbox_suffix}</code> stand for the outbox and its related objects. */
+/** Runs SQL in which <code>{outbox}</code> and <code>{outbox_suffix}</code> stand for the outbox and its supporting objects. Those are
+ * in their own schema, because the relay refuses older scripts. */
 public record Statements(Connection connection, TableName table) {
 
     private static final Pattern NAME = Pattern.compile("\\{outbox(?:_(\\w+))?}");
@@ -22,8 +24,8 @@ public record Statements(Connection connection, TableName table) {
     /** The first column of each row; empty for a statement without a result. */
     public List<String> run(String sql, Object... parameters) throws SQLException {
         String named = NAME.matcher(sql)
-                .replaceAll(name ->
-                        Matcher.quoteReplacement((name.group(1) == null ? table : table.related(name.group(1))).sql()));
+                .replaceAll(name -> Matcher.quoteReplacement(
+                        name.group(1) == null ? table.sql() : Home.own(table).sql(name.group(1))));
         return Jdbc.list(connection, named, row -> row.getString(1), parameters);
     }
 

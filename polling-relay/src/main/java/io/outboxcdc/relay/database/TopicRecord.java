@@ -1,6 +1,7 @@
 package io.outboxcdc.relay.database;
 
 import io.outboxcdc.sql.internal.task.Jdbc;
+import io.outboxcdc.sql.internal.task.store.Home;
 import org.apache.kafka.common.TopicPartition;
 
 import java.sql.SQLException;
@@ -158,7 +159,7 @@ public record TopicRecord(Statements sql) {
     }
 
     private String table() {
-        return RELAY_TOPIC.sql(sql.table());
+        return Home.own(sql.table()).sql(RELAY_TOPIC);
     }
 
     private static String[] topicsOf(List<Route> routes) {

@@ -2,6 +2,7 @@ package io.outboxcdc.relay.hold;
 
 import io.outboxcdc.relay.database.OutboxLayout;
 import io.outboxcdc.relay.database.Statements;
+import io.outboxcdc.sql.internal.task.store.Home;
 
 import java.sql.SQLException;
 import java.util.Optional;
@@ -22,7 +23,7 @@ public final class HoldChecks {
         if (holding && !sql.probe(HELD).allows("INSERT")) {
             return Optional.of(
                     "HOLD_TABLES_MISSING: router.on.invalid.event=hold, the default, needs "
-                            + sql.table().related(HELD)
+                            + Home.own(sql.table()).name(HELD)
                             + " and privileges on it. Run outboxctl schema apply, or apply sql/55_holds.sql and then"
                             + " sql/65_polling.sql. To let later events overtake a dead letter, set router.on.invalid.event=dead-letter.");
         }
@@ -32,7 +33,7 @@ public final class HoldChecks {
         if (!layout.takenOver()
                 && sql.exists("SELECT FROM {outbox_held} WHERE slot_name <> '' AND removed_step IS NULL")) {
             return Optional.of("HOLDS_REMAIN: a connector still holds aggregates in "
-                    + sql.table().related(WAITING)
+                    + Home.own(sql.table()).name(WAITING)
                     + ", and the relay cannot release them. Run that connector until their dead letters are resolved.");
         }
         return !holding && sql.exists(HoldSql.ANY) ? Optional.of(REMAIN) : Optional.empty();

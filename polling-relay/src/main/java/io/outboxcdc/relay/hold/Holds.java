@@ -7,6 +7,7 @@ import io.outboxcdc.relay.core.Letter;
 import io.outboxcdc.relay.database.Lease;
 import io.outboxcdc.relay.database.ShardRows;
 import io.outboxcdc.relay.database.Statements;
+import io.outboxcdc.sql.internal.task.store.Home;
 
 import java.sql.SQLException;
 import java.util.ArrayList;
@@ -137,7 +138,9 @@ public final class Holds {
                 holding.stream().map(Letter::lacksType).toArray(Boolean[]::new));
         if (!newKeys.isEmpty()) {
             // The limit applies to all shards together, so they check it one at a time.
-            sql.run("SELECT pg_advisory_xact_lock(hashtext(?))", HELD.sql(sql.table()));
+            sql.run(
+                    "SELECT pg_advisory_xact_lock(hashtext(?))",
+                    Home.own(sql.table()).sql(HELD));
             if (sql.exists(HoldSql.OVER_LIMIT, limit)) {
                 throw new HoldLimitException(rows.get(0).id(), limit);
             }

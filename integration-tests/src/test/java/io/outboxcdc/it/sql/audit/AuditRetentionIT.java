@@ -177,15 +177,15 @@ class AuditRetentionIT extends AuditedDatabase {
         }
 
         assertThat(database.query("SELECT id FROM outbox")).isEqualTo(lost);
-        assertThat(database.query("SELECT event_id FROM \"Early events_audit_event\""))
+        assertThat(database.query("SELECT event_id FROM \"Early events_cdc\".\"Early events_audit_event\""))
                 .isEqualTo(lost);
-        database.run("UPDATE \"Early events_audit_event\" SET state = 'accepted'");
+        database.run("UPDATE \"Early events_cdc\".\"Early events_audit_event\" SET state = 'accepted'");
         awaitAllDeleted();
 
-        database.run("ALTER TABLE \"Early events_audit_state\" OWNER TO outbox_writer");
+        database.run("ALTER TABLE \"Early events_cdc\".\"Early events_audit_state\" OWNER TO outbox_writer");
         confirm("%");
         round();
-        assertThat(database.one("SELECT obstacle FROM \"Early events_audit_state\""))
+        assertThat(database.one("SELECT obstacle FROM \"Early events_cdc\".\"Early events_audit_state\""))
                 .contains("GRANT outbox_writer TO outbox_owner");
     }
 
@@ -198,7 +198,7 @@ class AuditRetentionIT extends AuditedDatabase {
         addOutboxThatSortsFirst();
         round();
 
-        assertThat(database.query("SELECT pipeline FROM \"Early events_audit_state\""))
+        assertThat(database.query("SELECT pipeline FROM \"Early events_cdc\".\"Early events_audit_state\""))
                 .isEmpty();
         kafka.publish(ORDERS, lost);
         assertThat(missing()).isEmpty();

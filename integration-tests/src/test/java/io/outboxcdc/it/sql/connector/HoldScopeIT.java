@@ -5,6 +5,7 @@ import io.outboxcdc.it.sql.fixture.SimulatedWorker;
 import io.outboxcdc.it.sql.fixture.SimulatedWorker.Row;
 import io.outboxcdc.pipeline.postgres.table.HoldTables;
 import io.outboxcdc.sql.TableName;
+import io.outboxcdc.sql.internal.task.store.Home;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
@@ -138,7 +139,7 @@ class HoldScopeIT extends EachPostgresVersion {
     /** As {@code holds list} reads them. */
     private List<String> held() throws SQLException {
         try (Connection connection = database.connect()) {
-            HoldTables tables = new HoldTables(List.of(new TableName("public", "outbox")));
+            HoldTables tables = new HoldTables(List.of(Home.own(TableName.OUTBOX)));
             return tables.list(connection, List.of("outbox"), Optional.empty(), 10, 10, 0).stream()
                     .map(held -> held.type() + " " + held.reason() + " " + held.events())
                     .toList();

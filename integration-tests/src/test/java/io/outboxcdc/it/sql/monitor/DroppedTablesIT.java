@@ -62,7 +62,7 @@ class DroppedTablesIT extends WatchedDatabase {
         PipelineNames names =
                 new PipelineNames("billing", new TableName("billing", "outbox"), new TableName("billing", "inbox"));
         database.apply(SqlScripts.bundled().named(names));
-        String slot = database.one("SELECT slot_name FROM billing.outbox_slot");
+        String slot = database.one("SELECT slot_name FROM outbox_cdc_billing.outbox_slot");
         connector.putAll(Map.of("slot.name", slot, "publication.name", slot, "table.include.list", "billing.outbox"));
         connector.replaceAll((key, value) -> value.replace("public.outbox", "billing.outbox"));
         List<String> tables = dropSupportingTables();
@@ -70,7 +70,8 @@ class DroppedTablesIT extends WatchedDatabase {
         obeyDoctor();
 
         assertThat(database.query(TABLES)).isEqualTo(tables);
-        assertThat(database.query("SELECT slot_name FROM billing.outbox_slot")).containsExactly(slot);
+        assertThat(database.query("SELECT slot_name FROM outbox_cdc_billing.outbox_slot"))
+                .containsExactly(slot);
         assertThat(database.query("SELECT slot_name FROM pg_replication_slots")).containsExactly(slot);
     }
 

@@ -37,7 +37,7 @@ class NamedPipelineReadingIT extends EachPostgresVersion {
     @Test
     void readsTheDeliveredPositionAndRecordsAPendingReplay() throws SQLException {
         database.install(SqlScripts.bundled().named(NAMES));
-        database.run("UPDATE \"My Events_slot\" SET delivered_lsn = 'F/0', delivered_at = now()");
+        database.run("UPDATE \"My Events_cdc\".\"My Events_slot\" SET delivered_lsn = 'F/0', delivered_at = now()");
 
         try (PostgresReader reader = reader()) {
             assertThat(registration(reader).delivered()).contains(Lsn.parse("F/0"));
@@ -46,7 +46,7 @@ class NamedPipelineReadingIT extends EachPostgresVersion {
                     .isTrue();
             assertThat(registration(reader).replayPending()).isTrue();
 
-            database.run("UPDATE \"My Events_slot\" SET registered_at = now()");
+            database.run("UPDATE \"My Events_cdc\".\"My Events_slot\" SET registered_at = now()");
             assertThat(registration(reader).delivered()).isEmpty();
         }
     }

@@ -148,18 +148,18 @@ class OperatorSlotIT extends EachPostgresVersion {
 
         database.run(Events.INSERT);
         assertThat(database.insertsInSlot()).isEqualTo(1);
-        assertThat(database.one("SELECT public.outbox_slots_behind(NULL)")).isEqualTo(OWES);
+        assertThat(database.one("SELECT outbox_cdc.outbox_slots_behind(NULL)")).isEqualTo(OWES);
         if (version.isAtLeast(17)) {
             assertThat(database.one("SELECT failover FROM pg_replication_slots"))
                     .isEqualTo("t");
         }
         database.apply();
-        assertThat(database.one("SELECT public.outbox_slots_behind(NULL)"))
+        assertThat(database.one("SELECT outbox_cdc.outbox_slots_behind(NULL)"))
                 .as("applied by the way")
                 .isEqualTo(OWES);
         database.run("DELETE FROM outbox_slot");
         database.apply();
-        assertThat(database.one("SELECT public.outbox_slots_behind(NULL)")).isEqualTo("null");
+        assertThat(database.one("SELECT outbox_cdc.outbox_slots_behind(NULL)")).isEqualTo("null");
     }
 
     /** Skipped events must stay available for a replay. */
@@ -174,18 +174,18 @@ class OperatorSlotIT extends EachPostgresVersion {
         perform("postgres", advance, loss(advance, Optional.empty()));
 
         assertThat(database.insertsInSlot()).isZero();
-        assertThat(database.one("SELECT public.outbox_slots_behind(NULL)")).isEqualTo(OWES);
+        assertThat(database.one("SELECT outbox_cdc.outbox_slots_behind(NULL)")).isEqualTo(OWES);
     }
 
     /** The new slot has never seen the events that the old one left undelivered. */
     @Test
     void maintenanceRemembersASlotThatWasMissing() throws SQLException {
         database.run("SELECT pg_drop_replication_slot('outbox')");
-        database.one("SELECT public.outbox_delete_old()");
+        database.one("SELECT outbox_cdc.outbox_delete_old()");
 
         database.run("SELECT pg_create_logical_replication_slot('outbox', 'pgoutput')");
 
-        assertThat(database.one("SELECT public.outbox_slots_behind(NULL)")).isEqualTo(OWES);
+        assertThat(database.one("SELECT outbox_cdc.outbox_slots_behind(NULL)")).isEqualTo(OWES);
     }
 
     /** An offset that somebody has set forward, or of before a restore: nothing before it has reached Kafka by it. */

@@ -47,7 +47,7 @@ class RedeliveryIT extends EachPostgresVersion {
         database.run(event("5"));
         assertThat(database.query("SELECT substring(encode(data, 'escape') FROM 'key-([0-9])') FROM " + CHANGES))
                 .containsExactly("1", "2", "3", "4", "5");
-        assertThat(database.one("SELECT public.outbox_slots_behind(NULL)"))
+        assertThat(database.one("SELECT outbox_cdc.outbox_slots_behind(NULL)"))
                 .as("registered for upkeep")
                 .isEqualTo("null");
     }
@@ -256,7 +256,7 @@ class RedeliveryIT extends EachPostgresVersion {
         database.run(
                 Upkeep.insertFrom(30),
                 Events.INSERT,
-                "SELECT FROM public.outbox_close_partition()",
+                "SELECT FROM outbox_cdc.outbox_close_partition()",
                 "SELECT pg_drop_replication_slot('outbox')");
         assertThat(upkeep.isAttached(partition)).isTrue();
 

@@ -26,7 +26,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 @Tag("ci")
 class SelectionIT extends SelectionCase {
     private static final String PERMANENT_WRITES = """
-            SELECT coalesce(sum(n_tup_ins + n_tup_upd + n_tup_del), 0) FROM pg_stat_xact_user_tables WHERE schemaname = 'public'""";
+            SELECT coalesce(sum(n_tup_ins + n_tup_upd + n_tup_del), 0) FROM pg_stat_xact_user_tables WHERE schemaname ~ '^public$|_cdc'""";
 
     /** In a history, {@code a1} is an event with a record, and {@code -a1} one without. {@link SelectionCase} has the other steps. */
     @ParameterizedTest(name = "{0} {1}")

@@ -15,6 +15,7 @@ import io.outboxcdc.relay.database.Statements;
 import io.outboxcdc.sql.PipelineNames;
 import io.outboxcdc.sql.SqlScripts;
 import io.outboxcdc.sql.TableName;
+import io.outboxcdc.sql.internal.task.store.Home;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
@@ -43,7 +44,7 @@ class RelayStatementsIT extends EachPostgresVersion {
                 "ALTER TABLE " + TABLE.sql() + " ADD " + TableName.quote(column) + " text DEFAULT 'x'",
                 "INSERT INTO " + TABLE.sql() + " (id, aggregate_type, aggregate_id, payload)"
                         + " VALUES (gen_random_uuid(), 'order', '7', '{}')");
-        String shard = database.one("SELECT " + TABLE.related("shard_of").sql() + "('7', 4)");
+        String shard = database.one("SELECT " + Home.own(TABLE).sql("shard_of") + "('7', 4)");
         try (Connection connection = source.connect()) {
             OutboxLayout layout = OutboxLayout.read(connection, TABLE, List.of(column), new ArrayList<>())
                     .orElseThrow();
@@ -91,7 +92,7 @@ class RelayStatementsIT extends EachPostgresVersion {
         database.run(
                 "INSERT INTO %s (aggregate_type, aggregate_id, payload) SELECT 'order', '7', %s FROM generate_series(1, 50) AS n"
                         .formatted(TABLE.sql(), payload));
-        String shard = database.one("SELECT " + TABLE.related("shard_of").sql() + "('7', 4)");
+        String shard = database.one("SELECT " + Home.own(TABLE).sql("shard_of") + "('7', 4)");
         try (Connection connection = source.connect()) {
             OutboxLayout layout = OutboxLayout.read(connection, TABLE, List.of("payload", "headers"), new ArrayList<>())
                     .orElseThrow();
@@ -110,7 +111,7 @@ class RelayStatementsIT extends EachPostgresVersion {
                 INSERT INTO %s (aggregate_type, aggregate_id, payload, attempts, published_at) VALUES
                     ('a', '7', '{}', 0, now()), ('a', '7', '{}', 0, NULL), ('a', '7', '{}', 1, NULL),
                     ('b', '7', '{}', 2, NULL), ('c', '7', '{}', 0, NULL), ('d', '7', '{}', 0, NULL)""".formatted(TABLE.sql()));
-        String shard = database.one("SELECT " + TABLE.related("shard_of").sql() + "('7', 4)");
+        String shard = database.one("SELECT " + Home.own(TABLE).sql("shard_of") + "('7', 4)");
         AggregateKey a = new AggregateKey("a", "7");
         AggregateKey b = new AggregateKey("b", "7");
         try (Connection connection = source.connect()) {
@@ -160,7 +161,7 @@ class RelayStatementsIT extends EachPostgresVersion {
             ShardTable.release(connection, TABLE, lease);
             assertThat(shards.renew()).isEmpty();
             shards.leave();
-            assertThat(database.one("SELECT count(*) FROM \"Order Events_relay\""))
+            assertThat(database.one("SELECT count(*) FROM \"Order Events_cdc\".\"Order Events_relay\""))
                     .isEqualTo("0");
         }
     }

@@ -218,7 +218,7 @@ class PartitionLifeIT extends EachPostgresVersion {
         upkeep.round();
 
         assertThat(upkeep.audit(partition))
-                .isEqualTo("attached|there||not sealed: no slot is registered in public.outbox_slot");
+                .isEqualTo("attached|there||not sealed: no slot is registered in outbox_cdc.outbox_slot");
     }
 
     @Test
@@ -283,16 +283,16 @@ class PartitionLifeIT extends EachPostgresVersion {
         database.run("CREATE ROLE shop LOGIN", "GRANT outbox_writer TO shop");
         for (String role : List.of("shop", "outbox_cdc", "outbox_monitor")) {
             for (String upkeepCall : List.of(
-                    "CALL public.outbox_maintain()",
-                    "SELECT public.outbox_make_partitions()",
-                    "SELECT public.outbox_close_partition()",
-                    "SELECT public.outbox_detach_partition('outbox_past_30')",
-                    "SELECT public.outbox_drop_partitions()",
-                    "SELECT public.outbox_delete_old()",
-                    "SELECT public.outbox_slots_behind(NULL)",
-                    "SELECT public.outbox_note_kept('outbox_past_30', 'x')",
-                    "UPDATE public.outbox_upkeep SET retention = '1 hour'",
-                    "DELETE FROM public.outbox_partition")) {
+                    "CALL outbox_cdc.outbox_maintain()",
+                    "SELECT outbox_cdc.outbox_make_partitions()",
+                    "SELECT outbox_cdc.outbox_close_partition()",
+                    "SELECT outbox_cdc.outbox_detach_partition('outbox_past_30')",
+                    "SELECT outbox_cdc.outbox_drop_partitions()",
+                    "SELECT outbox_cdc.outbox_delete_old()",
+                    "SELECT outbox_cdc.outbox_slots_behind(NULL)",
+                    "SELECT outbox_cdc.outbox_note_kept('outbox_past_30', 'x')",
+                    "UPDATE outbox_cdc.outbox_upkeep SET retention = '1 hour'",
+                    "DELETE FROM outbox_cdc.outbox_partition")) {
                 assertThatThrownBy(() -> database.runAs(role, upkeepCall))
                         .as("%s: %s", role, upkeepCall)
                         .hasMessageContaining("permission denied");

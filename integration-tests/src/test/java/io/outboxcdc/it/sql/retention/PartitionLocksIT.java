@@ -189,7 +189,7 @@ class PartitionLocksIT extends EachPostgresVersion {
         String partition = upkeep.pastPartition(30);
         database.run(
                 Upkeep.insertFrom(30),
-                "SELECT FROM public.outbox_close_partition()",
+                "SELECT FROM outbox_cdc.outbox_close_partition()",
                 "ALTER TABLE outbox DETACH PARTITION " + partition + " CONCURRENTLY");
         assertThat(upkeep.audit(partition)).startsWith("attached|");
 

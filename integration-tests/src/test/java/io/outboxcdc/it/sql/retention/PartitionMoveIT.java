@@ -145,7 +145,7 @@ class PartitionMoveIT extends EachPostgresVersion {
         swap();
         database.run("DROP TABLE outbox_unpartitioned", Events.INSERT);
         String state = """
-                SELECT concat_ws(' ', oid, relname, relacl) FROM pg_class WHERE relnamespace = 'public'::regnamespace
+                SELECT concat_ws(' ', oid, relname, relacl) FROM pg_class WHERE relnamespace::regnamespace::text ~ '^public$|_cdc'
                 UNION ALL SELECT p::text FROM pg_publication_rel p
                 UNION ALL SELECT p::text FROM outbox_partition p
                 UNION ALL SELECT o::text FROM outbox o ORDER BY 1""";

@@ -83,7 +83,7 @@ class PlainRetentionIT extends EachPostgresVersion {
         upkeep.round();
         upkeep.confirmAll();
 
-        assertThat(database.one("SELECT deleted FROM public.outbox_delete_old()"))
+        assertThat(database.one("SELECT deleted FROM outbox_cdc.outbox_delete_old()"))
                 .isEqualTo("100");
         assertThat(rows()).isEqualTo(950);
         assertThat(upkeep.round()).singleElement().hasToString("deleted outbox: 950 rows");
@@ -202,11 +202,11 @@ class PlainRetentionIT extends EachPostgresVersion {
             owner.setAutoCommit(false);
             statement.execute("SELECT pg_current_xact_id()");
             database.run(OLD);
-            statement.execute("SELECT public.outbox_delete_old()");
+            statement.execute("SELECT outbox_cdc.outbox_delete_old()");
             owner.commit();
         }
 
-        assertThat(database.one("SELECT public.outbox_slots_behind(NULL)"))
+        assertThat(database.one("SELECT outbox_cdc.outbox_slots_behind(NULL)"))
                 .as("nothing else keeps it")
                 .isEqualTo("null");
         assertThat(rows()).isEqualTo(1);

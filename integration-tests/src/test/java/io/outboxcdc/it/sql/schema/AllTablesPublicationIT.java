@@ -31,7 +31,7 @@ class AllTablesPublicationIT extends EachPostgresVersion {
     private static final String PUBLISH = "CREATE PUBLICATION everything FOR ALL TABLES";
 
     private static final Pattern CREATED_TABLE =
-            Pattern.compile("CREATE (?:UNLOGGED )?TABLE (?:IF NOT EXISTS )?public\\.(\\w+)");
+            Pattern.compile("CREATE (?:UNLOGGED )?TABLE (?:IF NOT EXISTS )?(?:public|outbox_cdc)\\.(\\w+)");
 
     /** The tables that exist only during a change to partitions, or inside a maintenance run. */
     private static final Set<String> TRANSIENT = Set.of("outbox_next", "outbox_reduced_copy");

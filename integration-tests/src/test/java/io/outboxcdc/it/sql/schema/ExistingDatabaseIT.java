@@ -173,7 +173,7 @@ class ExistingDatabaseIT extends EachPostgresVersion {
         database.apply();
 
         assertThat(database.query("""
-                SELECT relname FROM pg_class WHERE relnamespace = 'public'::regnamespace AND relkind = 'r'
+                SELECT relname FROM pg_class WHERE relnamespace::regnamespace::text ~ '^public$|_cdc' AND relkind = 'r'
                     AND NOT has_table_privilege('backup', oid, 'SELECT')""")).isEmpty();
     }
 
@@ -186,9 +186,9 @@ class ExistingDatabaseIT extends EachPostgresVersion {
 
     private List<String> openToAnon() throws SQLException {
         return database.query("""
-                SELECT relname FROM pg_class WHERE relnamespace = 'public'::regnamespace AND relkind IN ('r', 'p')
+                SELECT relname FROM pg_class WHERE relnamespace::regnamespace::text ~ '^public$|_cdc' AND relkind IN ('r', 'p')
                     AND has_table_privilege('anon', oid, 'SELECT, INSERT, UPDATE, DELETE, TRUNCATE, TRIGGER')
-                UNION SELECT proname FROM pg_proc WHERE pronamespace = 'public'::regnamespace
+                UNION SELECT proname FROM pg_proc WHERE pronamespace::regnamespace::text ~ '^public$|_cdc'
                     AND proname !~ '_(refuse|event_is_legal|shard_of|wake_relays|guard_publication)$'
                     AND has_function_privilege('anon', oid, 'EXECUTE')
                 ORDER BY 1""");

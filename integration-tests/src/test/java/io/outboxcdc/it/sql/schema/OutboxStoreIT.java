@@ -13,6 +13,7 @@ import io.outboxcdc.sql.SqlScripts;
 import io.outboxcdc.sql.TableName;
 import io.outboxcdc.sql.internal.task.SlotRow;
 import io.outboxcdc.sql.internal.task.SqlTransactions;
+import io.outboxcdc.sql.internal.task.store.Home;
 import io.outboxcdc.sql.internal.task.store.OutboxStore;
 import io.outboxcdc.sql.internal.task.store.RowsBeforeSlot;
 import io.outboxcdc.sql.internal.task.store.StoredTable;
@@ -51,9 +52,9 @@ class OutboxStoreIT extends EachPostgresVersion {
             ALTER TABLE outbox_slot DROP receipt CASCADE, DROP delivered_at CASCADE  | true   | true     | true
             ALTER TABLE outbox_slot OWNER TO postgres                                | true   | true     | false
             REVOKE SELECT ON outbox_slot FROM outbox_cdc                             | true   | false    | true
-            REVOKE USAGE ON SCHEMA public FROM PUBLIC, outbox_cdc                    | true   | false    | true
+            REVOKE USAGE ON SCHEMA outbox_cdc FROM PUBLIC                            | true   | false    | true
             DROP TABLE outbox_slot CASCADE                                           | false  | false    | false
-            DROP TABLE outbox_slot CASCADE; CREATE TABLE outbox_slot (room text); GRANT SELECT ON outbox_slot TO PUBLIC | false | false | false
+            DROP TABLE outbox_slot CASCADE; CREATE TABLE outbox_cdc.outbox_slot (room text); GRANT SELECT ON outbox_slot TO PUBLIC | false | false | false
             """)
     void everyReaderFindsTheSameRegistry(String change, boolean exists, boolean readable, boolean owned)
             throws SQLException {
@@ -113,7 +114,7 @@ class OutboxStoreIT extends EachPostgresVersion {
     @Test
     void theStoreKnowsEveryTableOfTheScriptsAndWaitsForNoLock() throws SQLException {
         List<String> installed = database.query(
-                "SELECT relname FROM pg_class WHERE relnamespace = 'public'::regnamespace AND relkind IN ('r', 'v') AND starts_with(relname, 'outbox_')");
+                "SELECT relname FROM pg_class WHERE relnamespace = 'outbox_cdc'::regnamespace AND relkind IN ('r', 'v') AND starts_with(relname, 'outbox_')");
 
         try (Connection migration = database.connect();
                 Connection monitor = database.connect("outbox_monitor")) {
@@ -146,7 +147,8 @@ class OutboxStoreIT extends EachPostgresVersion {
         TableName own = new TableName("public", name);
         database.run(
                 "CREATE TABLE " + own.sql() + " (id uuid)",
-                "CREATE TABLE " + SupportingTable.DEAD_LETTER.sql(own) + " (letter_fingerprint uuid)");
+                "CREATE TABLE " + new Home(own.schema(), own).sql(SupportingTable.DEAD_LETTER)
+                        + " (letter_fingerprint uuid)");
 
         try (Connection connection = database.connect()) {
             OutboxStore store = OutboxStore.open(connection, own);

@@ -14,6 +14,7 @@ import io.outboxcdc.sql.PipelineNames;
 import io.outboxcdc.sql.SqlScriptException;
 import io.outboxcdc.sql.SqlScripts;
 import io.outboxcdc.sql.TableName;
+import io.outboxcdc.sql.internal.task.store.Home;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
@@ -72,15 +73,15 @@ class OwnNamesIT extends EachPostgresVersion {
         database.run(
                 """
                 UPDATE %1$s SET range_to = now() - interval '30 days'
-                WHERE partition_name = (SELECT min(partition_name) FROM %1$s)""".formatted(OUTBOX.related("partition").sql()),
-                "UPDATE " + OUTBOX.related("upkeep").sql() + " SET partition_by = NULL");
+                WHERE partition_name = (SELECT min(partition_name) FROM %1$s)""".formatted(Home.own(OUTBOX).sql("partition")),
+                "UPDATE " + Home.own(OUTBOX).sql("upkeep") + " SET partition_by = NULL");
 
         List<String> sealed = Upkeep.objects(maintain(), UpkeepStep.Kind.SEALED);
 
         assertThat(sealed).singleElement().asString().matches("order_\\d{8}");
         assertThat(consumeSlot("billing_outbox")).isEqualTo("1");
         assertThat(Upkeep.objects(maintain(), UpkeepStep.Kind.DROPPED)).isEqualTo(sealed);
-        database.run("CALL " + OUTBOX.related("maintain").sql() + "()");
+        database.run("CALL " + Home.own(OUTBOX).sql("maintain") + "()");
     }
 
     @Test
@@ -126,8 +127,7 @@ class OwnNamesIT extends EachPostgresVersion {
     void anApplicationTableWithAnInternalNameIsLeftAlone() throws Exception {
         database.run("CREATE TABLE event_slot (room text)", "INSERT INTO event_slot VALUES ('a')");
 
-        assertThatThrownBy(() -> database.install(BILLING.named(NAMES.withOutbox(TableName.parse("event")))))
-                .hasMessageContaining("event_slot");
+        database.install(BILLING.named(NAMES.withOutbox(TableName.parse("event"))));
 
         assertThat(database.one("SELECT s FROM event_slot s")).isEqualTo("(a)");
     }
@@ -156,7 +156,7 @@ class OwnNamesIT extends EachPostgresVersion {
     }
 
     private List<UpkeepStep> maintain() throws Exception {
-        database.run("UPDATE " + OUTBOX.related("upkeep").sql() + " SET require_audit = false");
+        database.run("UPDATE " + Home.own(OUTBOX).sql("upkeep") + " SET require_audit = false");
         try (Connection connection = database.connect()) {
             return OutboxUpkeep.round(connection, OUTBOX);
         }

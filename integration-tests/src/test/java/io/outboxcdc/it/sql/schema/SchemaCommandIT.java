@@ -237,7 +237,7 @@ class SchemaCommandIT extends EachPostgresVersion {
                 .hasSize(3);
         assertThat(database.one("SELECT pg_has_role('My App', 'shop_outbox_writer', 'USAGE')"))
                 .isEqualTo("t");
-        database.runAs("shop_outbox_maintenance", "CALL \"Büro Events_maintain\"()");
+        database.runAs("shop_outbox_maintenance", "CALL \"Büro Events_cdc\".\"Büro Events_maintain\"()");
         schema(Map.of("JDBC_URL", database.url("shop_outbox_monitor")), "status")
                 .expect(0);
     }

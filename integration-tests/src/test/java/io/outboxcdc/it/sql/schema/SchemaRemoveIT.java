@@ -63,6 +63,7 @@ class SchemaRemoveIT extends EachPostgresVersion {
             })
     void anInboxInUseRemains(String use) throws Exception {
         database.apply(SchemaUpgradeIT.released("0.12.0"));
+        schema(database, "apply").expect(0);
         database.run(use);
 
         schema(database, "remove", "--yes").expect(0);

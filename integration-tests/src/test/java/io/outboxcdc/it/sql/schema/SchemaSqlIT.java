@@ -53,7 +53,8 @@ class SchemaSqlIT extends EachPostgresVersion {
 
         assertThat(schema(database, "status").expect(0).at("/settings")).contains("5000");
         assertThat(database.query(WRITERS_PRIVILEGES)).hasSize(2);
-        assertThat(database.query("SELECT slot_name FROM billing.events_slot")).containsExactly("billing_outbox");
+        assertThat(database.query("SELECT slot_name FROM events_cdc_billing.events_slot"))
+                .containsExactly("billing_outbox");
         List<String> installed = leftovers(database);
         schema(database, "apply").expect(0);
         assertThat(leftovers(database)).isEqualTo(installed);

@@ -26,6 +26,7 @@ import java.util.concurrent.atomic.AtomicReference;
 
 import static io.outboxcdc.it.sql.schema.SchemaCommands.schema;
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import static org.awaitility.Awaitility.await;
 
 /** Upgrades from each release's scripts, without repeating their names or settings. */
@@ -153,8 +154,8 @@ public class SchemaUpgradeIT extends EachPostgresVersion {
             Sql.execute(blocker, "SELECT FROM outbox_slot");
 
             schema(database, "apply", "--wait=0s").expect(1);
-            assertThat(schema(database, "status").expect(3).at("/outbox/pending"))
-                    .contains("20_outbox.sql");
+            assertThat(schema(database, "status").expect(3).at("/outbox/status"))
+                    .isEqualTo("outdated");
             CompletableFuture<CommandResult> rerun = CompletableFuture.supplyAsync(
                     () -> Outboxctl.run(
                             Map.of("JDBC_URL", database.url("postgres")),
@@ -181,11 +182,16 @@ public class SchemaUpgradeIT extends EachPostgresVersion {
     void olderScriptsOverANewerInstallationAreNoticed(String release) throws Exception {
         database.apply();
 
-        database.install(released(release));
+        // They stop at the guard, before they would register the slot a second time.
+        assertThatThrownBy(() -> database.install(released(release))).hasMessageContaining("30_publication.sql");
 
-        // Releases that record versions leave the record of 24_deletions.sql, which they lack.
-        assertThat(schema(database, "status").expect(3).at("/outbox/status"))
-                .isEqualTo(release.equals("0.3.0") ? "outdated" : "incomplete");
+        assertThat(schema(database, "status").expect(3).at("/outbox/status")).isEqualTo("incomplete");
+        String advice = schema(database, "apply").expect(1).errors();
+        database.run(advice.substring(advice.indexOf("DROP "), advice.lastIndexOf(';')));
+        schema(database, "apply").expect(0);
+        schema(database, "status").expect(0);
+        assertThat(database.query("SELECT proname FROM pg_proc WHERE pronamespace = 'public'::regnamespace"))
+                .isEmpty();
     }
 
     public static SqlScripts released(String release) throws IOException {

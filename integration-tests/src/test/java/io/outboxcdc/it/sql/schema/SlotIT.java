@@ -65,7 +65,7 @@ class SlotIT extends EachPostgresVersion {
         database.run(Events.INSERT, "SELECT pg_drop_replication_slot('outbox')");
 
         assertThatThrownBy(database::apply)
-                .hasMessageContaining("slot outbox is registered in public.outbox_slot and does not exist");
+                .hasMessageContaining("slot outbox is registered in outbox_cdc.outbox_slot and does not exist");
         assertThat(database.query(SLOTS)).isEmpty();
     }
 

@@ -36,7 +36,7 @@ class UninstallIT extends EachPostgresVersion {
     private static final String CATALOG = """
             WITH events AS (SELECT attrelid FROM pg_attribute JOIN pg_class c ON c.oid = attrelid
                 WHERE attname = 'payload' AND relname ~ '^(outbox|Order Events)(_[0-9]+|_unpartitioned)*$')
-            SELECT relname FROM pg_class WHERE relnamespace = 'public'::regnamespace AND oid NOT IN (TABLE events) AND relname !~ '_seq_seq$'
+            SELECT relname FROM pg_class WHERE relnamespace::regnamespace::text ~ '^public$|_cdc' AND oid NOT IN (TABLE events) AND relname !~ '_seq_seq$'
                 AND oid NOT IN (SELECT indexrelid FROM pg_index WHERE indrelid IN (TABLE events) AND indpred IS NULL)
             UNION ALL SELECT proname FROM pg_proc WHERE oid >= 16384
             UNION ALL SELECT typname FROM pg_type WHERE oid >= 16384 AND typrelid = 0 AND typelem = 0
@@ -54,8 +54,8 @@ class UninstallIT extends EachPostgresVersion {
         database.install(OUTBOX.with("outbox.polling", "on").with("outbox.table_free", "on"));
         database.run(
                 "SET ROLE outbox_owner",
-                Sql.script("runtime/dead_letter_journal.sql").replace(":journal", "outbox_dead_letter"),
-                Sql.script("runtime/row_origin.sql").replace(":table", "outbox_origin"),
+                Sql.script("runtime/dead_letter_journal.sql").replace(":journal", "outbox_cdc.outbox_dead_letter"),
+                Sql.script("runtime/row_origin.sql").replace(":table", "outbox_cdc.outbox_origin"),
                 "CREATE TABLE outbox_archive ()",
                 "RESET ROLE");
         database.run(Events.INSERT, DELIVER, "SELECT pg_logical_emit_message(true, 'heartbeat', '')");
@@ -93,8 +93,9 @@ class UninstallIT extends EachPostgresVersion {
         assertThat(database.query("TABLE \"Order Events\" UNION ALL TABLE \"Order Events_unpartitioned\""))
                 .hasSize(2);
         database.install(OUTBOX.named(names).with("outbox.existing_rows", "delivered"));
-        database.run("UPDATE \"Order Events_upkeep\" SET make_ahead = '10 days'");
-        assertThat(database.query("SELECT \"Order Events_make_partitions\"()")).isNotEmpty();
+        database.run("UPDATE \"Order Events_cdc\".\"Order Events_upkeep\" SET make_ahead = '10 days'");
+        assertThat(database.query("SELECT \"Order Events_cdc\".\"Order Events_make_partitions\"()"))
+                .isNotEmpty();
     }
 
     @ParameterizedTest

@@ -9,6 +9,7 @@ import io.outboxcdc.pipeline.postgres.Sql;
 import io.outboxcdc.pipeline.postgres.SqlErrors;
 import io.outboxcdc.sql.internal.task.GapRule;
 import io.outboxcdc.sql.internal.task.SqlTransactions;
+import io.outboxcdc.sql.internal.task.store.Home;
 
 import java.sql.Connection;
 import java.sql.SQLException;
@@ -26,9 +27,9 @@ public record ListSupport(Connection connection, OutboxTables captured) {
                         JOIN pg_publication_tables ON (pubname, schemaname, tablename) = (?, space.nspname, part.relname))
                     THEN 'is published under the names of its partitions'
                 WHEN ? AND NOT pg_has_role(%s, 'USAGE') THEN 'belongs to a role whose privileges this login lacks'
-                WHEN EXISTS (SELECT FROM pg_roles r WHERE rolname = ? AND NOT has_schema_privilege(r.oid, n.oid, 'USAGE'))
+                WHEN EXISTS (SELECT FROM pg_roles r WHERE rolname = ? AND NOT has_schema_privilege(r.oid, %s, 'USAGE'))
                     THEN 'is in a schema on which the connector lacks USAGE' END
-            FROM pg_class c JOIN pg_namespace n ON n.oid = c.relnamespace WHERE c.oid = ?::regclass""".formatted(ownerSql("c"));
+            FROM pg_class c WHERE c.oid = ?::regclass""".formatted(ownerSql("c"), Home.oidSql("c"));
 
     /** The list's functions read the rows as the owner of the first outbox. */
     private static final String OF_SOURCE = """
@@ -52,7 +53,8 @@ public record ListSupport(Connection connection, OutboxTables captured) {
         }
         return obstacle.isPresent()
                 ? obstacle
-                : ofCreation(new ListTables(captured.selected(connection).get(0).id()));
+                : ofCreation(ListTables.of(
+                        connection, captured.selected(connection).get(0).id()));
     }
 
     /** The obstacles that do not depend on this login. It only reads the catalog. */

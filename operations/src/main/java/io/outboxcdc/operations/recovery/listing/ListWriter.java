@@ -70,7 +70,7 @@ public final class ListWriter {
             throws SQLException {
         List<MappedTable> outboxes = captured.selected(connection);
         this.connection = connection;
-        this.tables = new ListTables(outboxes.get(0).id());
+        this.tables = ListTables.of(connection, outboxes.get(0).id());
         ListInstaller.install(connection, tables, captured);
         UnfinishedList.discard(connection, MappedTable.ids(outboxes), slot);
         StringJoiner described = new StringJoiner(",", "[", "]");
@@ -132,7 +132,7 @@ public final class ListWriter {
                 connection,
                 DESCRIBE,
                 outbox.id().sql(),
-                SLOT.sql(outbox.id()),
+                SLOT.sql(connection, outbox.id()),
                 outbox.column(ColumnRole.ID).name(),
                 outbox.timeColumn().map(CatalogTable.Column::name).orElse(null),
                 publication,

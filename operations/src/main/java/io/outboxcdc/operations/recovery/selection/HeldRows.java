@@ -71,7 +71,9 @@ record HeldRows(SelectionScope scope, List<TableName> outboxes) {
             Sql.execute(
                     connection,
                     COPY.formatted(
-                            HELD.sql(outbox), HOLD_READER.sql(outbox), HoldTables.ofSlots(List.of(scope.slot()))),
+                            HELD.sql(scope.connection(), outbox),
+                            HOLD_READER.sql(scope.connection(), outbox),
+                            HoldTables.ofSlots(List.of(scope.slot()))),
                     outboxes.indexOf(outbox),
                     scope.slot());
         }
@@ -82,7 +84,7 @@ record HeldRows(SelectionScope scope, List<TableName> outboxes) {
     /** Whether a task has started to hold for the slot, and the settings still let it. */
     boolean areInUse() throws SQLException {
         for (TableName outbox : outboxes) {
-            String reader = "SELECT FROM " + HOLD_READER.sql(outbox) + " WHERE slot_name = ?";
+            String reader = "SELECT FROM " + HOLD_READER.sql(scope.connection(), outbox) + " WHERE slot_name = ?";
             if (Sql.hasRows(scope.connection(), reader, scope.slot())) {
                 return scope.outbox().pipeline().mayHold();
             }

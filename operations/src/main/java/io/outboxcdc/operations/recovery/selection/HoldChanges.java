@@ -17,7 +17,7 @@ public record HoldChanges(Map<TableName, List<Long>> deleted) {
         for (Map.Entry<TableName, List<Long>> outbox : deleted.entrySet()) {
             Sql.execute(
                     connection,
-                    "DELETE FROM " + HELD.sql(outbox.getKey()) + " WHERE entry = ANY (?)",
+                    "DELETE FROM " + HELD.sql(connection, outbox.getKey()) + " WHERE entry = ANY (?)",
                     connection.createArrayOf("bigint", outbox.getValue().toArray()));
         }
     }

@@ -40,7 +40,7 @@ record Registrations(SelectionScope scope) {
             if (log.exists()) {
                 times.addAll(Sql.list(
                         scope.connection(),
-                        COMPLETE_SINCE.formatted(log.sql(), SLOT.sql(outbox)),
+                        COMPLETE_SINCE.formatted(log.sql(), SLOT.sql(scope.connection(), outbox)),
                         row -> row.getObject("since", OffsetDateTime.class).toInstant(),
                         scope.slot(),
                         position));
@@ -66,7 +66,7 @@ record Registrations(SelectionScope scope) {
         for (TableName outbox : registered()) {
             times.addAll(Sql.list(
                     scope.connection(),
-                    FIRST_REGISTERED.formatted(SLOT.sql(outbox)),
+                    FIRST_REGISTERED.formatted(SLOT.sql(scope.connection(), outbox)),
                     row -> row.getObject(1, OffsetDateTime.class).toInstant(),
                     scope.slot()));
         }

@@ -74,7 +74,7 @@ public record ComparisonMark(Connection connection, String slot) {
     public void writeCompared(TableName outbox, long before) throws SQLException {
         if (registered(outbox).isPresent()) {
             String update = "UPDATE %s SET compared_xid = greatest(compared_xid, ?) WHERE slot_name = ?";
-            Sql.execute(connection, update.formatted(SLOT.sql(outbox)), before, slot);
+            Sql.execute(connection, update.formatted(SLOT.sql(connection, outbox)), before, slot);
         } else {
             replaceLine(outbox, comparedPrefix(), Long.toString(before));
         }

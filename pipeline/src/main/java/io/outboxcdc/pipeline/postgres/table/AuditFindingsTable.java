@@ -2,6 +2,8 @@ package io.outboxcdc.pipeline.postgres.table;
 
 import io.outboxcdc.pipeline.postgres.Sql;
 import io.outboxcdc.sql.TableName;
+import io.outboxcdc.sql.internal.task.store.Home;
+import io.outboxcdc.sql.internal.task.store.OutboxStore;
 
 import java.sql.Connection;
 import java.sql.SQLException;
@@ -13,13 +15,17 @@ import static io.outboxcdc.sql.internal.task.store.SupportingTable.AUDIT_EVENT;
  *
  * @param home the outbox beside which the audit is stored
  */
-public record AuditFindingsTable(TableName home, String pipeline) {
+public record AuditFindingsTable(TableName home, Home tables, String pipeline) {
 
     /** The condition for the findings whose rows are kept until an operator acts. */
     public static final String OPEN = "state IN ('missing', 'unverified')";
 
+    public static AuditFindingsTable of(Connection connection, TableName home, String pipeline) throws SQLException {
+        return new AuditFindingsTable(home, OutboxStore.locate(connection, home), pipeline);
+    }
+
     public String name() {
-        return AUDIT_EVENT.sql(home);
+        return tables.sql(AUDIT_EVENT);
     }
 
     /** A FROM clause for the findings that meet a condition. */

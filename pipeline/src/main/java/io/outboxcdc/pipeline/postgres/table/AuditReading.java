@@ -60,7 +60,7 @@ public final class AuditReading {
         }
         if (installed.size() > 1) {
             for (TableName outbox : installed) {
-                String state = AUDIT_STATE.sql(outbox);
+                String state = AUDIT_STATE.sql(connection, outbox);
                 if (Sql.isTrue(
                         connection,
                         "EXISTS (SELECT FROM " + state + " WHERE pipeline = ?)",
@@ -106,12 +106,12 @@ public final class AuditReading {
             return AuditFacts.notAudited(hidden.get());
         }
         String pipeline = Shard.of(slot).base();
-        String state = AUDIT_STATE.sql(home.get());
-        AuditFindingsTable findings = new AuditFindingsTable(home.get(), pipeline);
+        String state = AUDIT_STATE.sql(connection, home.get());
+        AuditFindingsTable findings = AuditFindingsTable.of(connection, home.get(), pipeline);
         // Read the checkpoint before the findings, so that it is never shown without those that were stored with it.
         Optional<AuditFacts.Progress> progress = Sql.first(
                 connection,
-                PROGRESS.formatted(state, AUDIT_MARK.sql(home.get())),
+                PROGRESS.formatted(state, AUDIT_MARK.sql(connection, home.get())),
                 row -> new AuditFacts.Progress(
                         row.getObject(1, OffsetDateTime.class).toInstant(),
                         Math.max(0, row.getDouble(2)),

@@ -4,6 +4,7 @@ import io.outboxcdc.pipeline.model.Shard;
 import io.outboxcdc.pipeline.postgres.Sql;
 import io.outboxcdc.sql.TableName;
 import io.outboxcdc.sql.internal.task.ShardNames;
+import io.outboxcdc.sql.internal.task.store.Home;
 import io.outboxcdc.sql.internal.task.store.OutboxStore;
 import io.outboxcdc.sql.internal.task.store.StoredTable;
 
@@ -21,7 +22,7 @@ import static io.outboxcdc.sql.internal.task.store.SupportingTable.HELD;
 import static io.outboxcdc.sql.internal.task.store.SupportingTable.WAITING;
 
 /** The outboxes of a pipeline that have the tables of {@code 55_holds.sql}. */
-public record HoldTables(List<TableName> outboxes) {
+public record HoldTables(List<Home> homes) {
 
     private static final String LIST = """
             SELECT aggregate_id, coalesce(string_agg(DISTINCT nullif(aggregate_type, ''), ', '), ''),
@@ -59,19 +60,25 @@ public record HoldTables(List<TableName> outboxes) {
     private static HoldTables among(
             Connection connection, List<StoredTable> views, Predicate<TableName> isOutbox, boolean holds)
             throws SQLException {
-        List<TableName> found = new ArrayList<>();
+        List<Home> found = new ArrayList<>();
         for (StoredTable view : views) {
             TableName outbox = view.outbox(TableName::new);
             if (isOutbox.test(outbox)
                     && (holds || view.isReadable() || OutboxStore.mayHaveRows(connection, outbox, HELD))) {
-                found.add(outbox);
+                found.add(view.home());
             }
         }
         return new HoldTables(List.copyOf(found));
     }
 
+    public List<TableName> outboxes() {
+        return homes.stream()
+                .map(home -> new TableName(home.outbox().schema(), home.outbox().table()))
+                .toList();
+    }
+
     public boolean isEmpty() {
-        return outboxes.isEmpty();
+        return homes.isEmpty();
     }
 
     /** A condition on {@code slot_name} for the relay and all shards of these slots. */
@@ -84,8 +91,8 @@ public record HoldTables(List<TableName> outboxes) {
 
     /** A subquery for these slots' rows of {@code outbox_waiting}, over all outboxes. There must be at least one outbox. */
     public String waiting(List<String> slots) {
-        return outboxes.stream()
-                .map(outbox -> "SELECT * FROM " + WAITING.sql(outbox) + " WHERE " + ofSlots(slots))
+        return homes.stream()
+                .map(home -> "SELECT * FROM " + home.sql(WAITING) + " WHERE " + ofSlots(slots))
                 .collect(Collectors.joining(" UNION ALL ", "(", ")"));
     }
 

@@ -55,9 +55,10 @@ public record RetentionCheck(Connection connection, TableName outbox) {
         if (!OutboxStore.open(connection, outbox).canRead(SLOT, UPKEEP)) {
             return List.of();
         }
+        String registry = SLOT.sql(connection, outbox);
         List<RegisteredSlot> registered = Sql.list(
                 connection,
-                REGISTERED_SLOTS.formatted(SLOT.sql(outbox)),
+                REGISTERED_SLOTS.formatted(registry),
                 row -> new RegisteredSlot(row.getString(1), row.getString(2)));
         if (registered.isEmpty() && new CatalogReader(connection).slot(slot).isPresent()) {
             return List.of(blocked(
@@ -67,7 +68,7 @@ public record RetentionCheck(Connection connection, TableName outbox) {
         List<String> own = Shard.of(slot).all().stream().map(Shard::slot).toList();
         List<Problem> blockers = registered.stream()
                 .filter(other -> !other.problem.isEmpty() && !own.contains(other.name))
-                .map(this::blockedBy)
+                .map(other -> blockedBy(other, registry))
                 .toList();
         if (!blockers.isEmpty()) {
             return blockers;
@@ -80,7 +81,7 @@ public record RetentionCheck(Connection connection, TableName outbox) {
 
     /** A finding if expired rows wait for an audit that is not running. */
     public Optional<Problem> missingAudit() throws SQLException {
-        String function = outbox.related("lacks_audit").sql() + "()";
+        String function = OutboxStore.locate(connection, outbox).sql("lacks_audit") + "()";
         if (!Sql.isTrue(connection, "has_function_privilege(to_regprocedure(?), 'EXECUTE')", function)) {
             return Optional.empty();
         }
@@ -90,18 +91,20 @@ public record RetentionCheck(Connection connection, TableName outbox) {
 
     private List<String> oldestOverdue() throws SQLException {
         if (Sql.isTrue(connection, OLDEST_ROW_IS_READABLE, outbox.sql())) {
-            return Sql.texts(connection, OVERDUE_ROW.formatted(outbox.sql(), UPKEEP.sql(outbox)));
+            return Sql.texts(connection, OVERDUE_ROW.formatted(outbox.sql(), UPKEEP.sql(connection, outbox)));
         }
         return OutboxStore.probe(connection, outbox, PARTITION).isReadable()
-                ? Sql.texts(connection, OVERDUE_PARTITION.formatted(PARTITION.sql(outbox), UPKEEP.sql(outbox)))
+                ? Sql.texts(
+                        connection,
+                        OVERDUE_PARTITION.formatted(PARTITION.sql(connection, outbox), UPKEEP.sql(connection, outbox)))
                 : List.of();
     }
 
-    private Problem blockedBy(RegisteredSlot slot) {
+    private Problem blockedBy(RegisteredSlot slot, String registry) {
         return blocked(
                 "the registered slot " + slot.name + " " + slot.problem,
                 "If a connector of this database needs that slot, follow docs/how-to/recover-and-fail-over.md#recover-a-slot. If it is retired, or this"
-                        + " database is a copy: DELETE FROM " + SLOT.sql(outbox) + " WHERE slot_name = "
+                        + " database is a copy: DELETE FROM " + registry + " WHERE slot_name = "
                         + Sql.literal(slot.name) + ";");
     }
 

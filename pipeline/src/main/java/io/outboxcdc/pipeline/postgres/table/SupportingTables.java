@@ -70,17 +70,18 @@ public final class SupportingTables {
 
     public static List<Missing> missing(Connection connection, TableName outbox) throws SQLException {
         String[] markers = SCRIPTS.stream().map(Script::function).toArray(String[]::new);
-        List<String> functions = Sql.texts(connection, FUNCTIONS, markers, outbox.schema(), outbox.table());
+        OutboxStore store = OutboxStore.open(connection, outbox);
+        List<String> functions =
+                Sql.texts(connection, FUNCTIONS, markers, store.home().schema(), outbox.table());
         // Releases that recorded no version had fewer tables.
         if (!functions.contains(VERSIONS.function())) {
             return List.of();
         }
-        OutboxStore store = OutboxStore.open(connection, outbox);
         List<Missing> missing = new ArrayList<>();
         for (Script script : SCRIPTS) {
             for (SupportingTable kind : script.tables()) {
                 if (functions.contains(script.function()) && !store.table(kind).exists()) {
-                    missing.add(new Missing(script.name(), outbox.related(kind)));
+                    missing.add(new Missing(script.name(), outbox.related(connection, kind)));
                 }
             }
         }
@@ -97,13 +98,14 @@ public final class SupportingTables {
         String settings = names.contains(UPKEEP.nameBeside(outbox))
                 ? String.join("", Sql.texts(connection, PARTITION_BY, outbox.sql()))
                 : "";
-        return Optional.of(Problem.error(
-                CODE,
-                "table " + outbox.unquoted(),
-                "supporting tables of " + outbox.unquoted() + " were dropped, so the safeguards that use them are off: "
-                        + String.join(", ", names),
-                "Run outboxctl schema apply" + CommandHints.option("--table", outbox.toString()) + settings
-                        + " to recreate them, then outboxctl verify, and set any retention of your own again."
-                        + " Exclude them from tools that drop unknown tables; see docs/how-to/maintain.md#tables."));
+        return Optional.of(
+                Problem.error(
+                        CODE,
+                        "table " + outbox.unquoted(),
+                        "supporting tables of " + outbox.unquoted()
+                                + " were dropped, so the safeguards that use them are off: " + String.join(", ", names),
+                        "Run outboxctl schema apply" + CommandHints.option("--table", outbox.toString()) + settings
+                                + " to recreate them, then outboxctl verify, and set any retention of your own again."
+                                + " Exclude their schema from tools that drop unknown tables; see docs/how-to/maintain.md#tables."));
     }
 }

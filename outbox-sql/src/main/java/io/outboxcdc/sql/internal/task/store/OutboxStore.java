@@ -16,9 +16,13 @@ import java.util.Set;
  */
 public final class OutboxStore {
 
+    private static final String HOME = Home.oidSql("outbox_schema", "outbox");
+
+    private static final String GIVEN = "(SELECT ?::name AS outbox_schema, ?::name AS outbox) AS given";
+
     /** Describes the relations {@code r} that a subquery has found, unless they lack their marker column. */
     private static final String DESCRIBE = """
-            SELECT nspname, outbox, kind,
+            SELECT outbox_schema, outbox, kind,
                 ARRAY(SELECT attname::text FROM pg_attribute WHERE attrelid = r.oid AND attnum > 0 AND NOT attisdropped),
                 CASE WHEN has_schema_privilege(n.oid, 'USAGE') THEN ARRAY(
                     SELECT 'USAGE'
@@ -26,44 +30,61 @@ public final class OutboxStore {
                     UNION ALL SELECT p || ' ' || attname FROM pg_attribute, unnest('{SELECT,UPDATE}'::text[]) p
                     WHERE attrelid = r.oid AND attacl IS NOT NULL AND has_column_privilege(r.oid, attnum, p)) ELSE '{}' END,
                 r.relowner = o.relowner, pg_has_role(o.relowner, r.relowner, 'MEMBER'), pg_has_role(r.relowner, 'USAGE'),
-                ARRAY(SELECT pubname::text FROM pg_publication_rel JOIN pg_publication p ON p.oid = prpubid WHERE prrelid = o.oid)
+                ARRAY(SELECT pubname::text FROM pg_publication_rel JOIN pg_publication p ON p.oid = prpubid WHERE prrelid = o.oid),
+                nspname, r.oid
             FROM (%%s) AS r JOIN pg_namespace n ON n.oid = r.relnamespace
             LEFT JOIN LATERAL (
-                SELECT oid, %s AS relowner FROM pg_class c WHERE (relnamespace, relname) = (n.oid, outbox::name) OFFSET 0) AS o ON true
+                SELECT oid, %s AS relowner FROM pg_class c
+                WHERE relname = outbox AND relnamespace = (SELECT oid FROM pg_namespace WHERE nspname = outbox_schema) OFFSET 0) AS o ON true
             WHERE EXISTS (SELECT FROM pg_attribute WHERE attrelid = r.oid AND attname = marker OFFSET 0)
             ORDER BY 1, 2""".formatted(SupportingTable.ownerSql("c"));
 
     /** {@code OFFSET 0} keeps the planner from scanning the catalog, here and above. */
     private static final String OF_OUTBOX = DESCRIBE.formatted("""
-            SELECT c.*, ?::text AS outbox, kind, marker FROM unnest(?::text[], ?::text[], ?::name[]) AS wanted (kind, name, marker),
-            LATERAL (SELECT oid, relnamespace, relowner FROM pg_class
-                WHERE relname = name AND relnamespace = (SELECT oid FROM pg_namespace WHERE nspname = ?) OFFSET 0) AS c""");
+            SELECT c.*, outbox_schema, outbox, kind, marker FROM (SELECT *, %s AS home FROM %s OFFSET 0) AS located,
+            unnest(?::text[], ?::text[], ?::name[]) AS wanted (kind, name, marker),
+            LATERAL (SELECT oid, relnamespace, relowner FROM pg_class WHERE relname = name AND relnamespace = home OFFSET 0) AS c""".formatted(HOME, GIVEN));
 
+    /** Omits a table that an earlier release has created beside an outbox whose tables were moved. */
     private static final String OF_KIND = """
-            SELECT oid, relnamespace, relowner, left(relname, -length('%1$s')) AS outbox, '%2$s' AS kind, '%3$s'::name AS marker
-            FROM pg_class WHERE right(relname, length('%1$s')) = '%1$s' AND relname <> '%1$s' AND relkind = '%4$s' %5$s""";
+            SELECT * FROM (
+                SELECT named.*, %s AS outbox_schema FROM (
+                    SELECT oid, relnamespace, relowner, left(relname, -length('%%1$s'))::name AS outbox, '%%2$s' AS kind, '%%3$s'::name AS marker
+                    FROM pg_class WHERE right(relname, length('%%1$s')) = '%%1$s' AND relname <> '%%1$s' AND relkind = '%%4$s' %%5$s OFFSET 0) AS named
+                JOIN pg_namespace n ON n.oid = relnamespace OFFSET 0) AS located
+            WHERE relnamespace = %s""".formatted(Home.outboxSchemaSql("n", "outbox"), HOME);
+
+    private static final String LOCATE = "SELECT nspname FROM " + GIVEN + " JOIN pg_namespace n ON n.oid = " + HOME;
 
     private static final String NAMED =
-            "SELECT FROM pg_class c JOIN pg_namespace n ON n.oid = relnamespace WHERE (nspname, relname) = (?::name, ?::name) AND ";
+            "SELECT FROM " + GIVEN + " JOIN pg_class c ON relnamespace = " + HOME + " WHERE relname = ?::name AND ";
 
     private record Name(String schema, String table) implements QualifiedName {}
 
     private final Connection connection;
-    private final QualifiedName outbox;
+    private final Home home;
     private final List<StoredTable> found;
 
     private OutboxStore(Connection connection, QualifiedName outbox, SupportingTable... kinds) throws SQLException {
         this.connection = connection;
-        this.outbox = outbox;
         this.found = Jdbc.list(
                 connection,
                 OF_OUTBOX,
                 OutboxStore::describe,
+                outbox.schema(),
                 outbox.table(),
                 Arrays.stream(kinds).map(SupportingTable::name).toArray(String[]::new),
                 Arrays.stream(kinds).map(kind -> kind.nameBeside(outbox)).toArray(String[]::new),
-                Arrays.stream(kinds).map(kind -> kind.marker).toArray(String[]::new),
-                outbox.schema());
+                Arrays.stream(kinds).map(kind -> kind.marker).toArray(String[]::new));
+        this.home = found.isEmpty()
+                ? locate(connection, outbox)
+                : new Home(found.get(0).home().schema(), outbox);
+    }
+
+    public static Home locate(Connection connection, QualifiedName outbox) throws SQLException {
+        String schema = Jdbc.first(connection, LOCATE, row -> row.getString(1), outbox.schema(), outbox.table())
+                .orElse(outbox.schema());
+        return new Home(schema, outbox);
     }
 
     public static OutboxStore open(Connection connection, QualifiedName outbox) throws SQLException {
@@ -100,6 +121,7 @@ public final class OutboxStore {
                         NAMED + "pg_relation_size(c.oid) > 0",
                         row -> true,
                         outbox.schema(),
+                        outbox.table(),
                         kind.nameBeside(outbox))
                 .isPresent();
     }
@@ -109,7 +131,14 @@ public final class OutboxStore {
             throws SQLException {
         String permitted =
                 "has_table_privilege((SELECT oid FROM pg_roles WHERE rolname = ?), c.oid, 'INSERT') IS NOT FALSE";
-        return Jdbc.first(connection, NAMED + permitted, row -> true, outbox.schema(), kind.nameBeside(outbox), role)
+        return Jdbc.first(
+                        connection,
+                        NAMED + permitted,
+                        row -> true,
+                        outbox.schema(),
+                        outbox.table(),
+                        kind.nameBeside(outbox),
+                        role)
                 .isPresent();
     }
 
@@ -117,7 +146,7 @@ public final class OutboxStore {
         return found.stream()
                 .filter(table -> table.kind() == kind)
                 .findFirst()
-                .orElseGet(() -> new StoredTable(outbox, kind, Set.of(), Set.of(), false, false, false, Set.of()));
+                .orElseGet(() -> new StoredTable(home, 0, kind, Set.of(), Set.of(), false, false, false, Set.of()));
     }
 
     public boolean canRead(SupportingTable... kinds) {
@@ -132,8 +161,8 @@ public final class OutboxStore {
         return connection;
     }
 
-    QualifiedName outbox() {
-        return outbox;
+    public Home home() {
+        return home;
     }
 
     private static List<StoredTable> search(
@@ -146,7 +175,8 @@ public final class OutboxStore {
 
     private static StoredTable describe(ResultSet row) throws SQLException {
         return new StoredTable(
-                new Name(row.getString(1), row.getString(2)),
+                new Home(row.getString(10), new Name(row.getString(1), row.getString(2))),
+                row.getLong(11),
                 SupportingTable.valueOf(row.getString(3)),
                 texts(row, 4),
                 texts(row, 5),

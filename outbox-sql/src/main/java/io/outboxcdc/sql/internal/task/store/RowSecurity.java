@@ -84,13 +84,13 @@ public record RowSecurity(String table, String role, boolean hidesRows) {
                     WHERE polrelid = t.oid AND polcmd::text IN ('*', code) AND EXISTS (
                         SELECT FROM unnest(polroles) AS grantee
                         WHERE CASE grantee WHEN 0 THEN true ELSE pg_has_role(r.oid, grantee, 'USAGE') END)) IS NOT TRUE)
-            FROM (SELECT ?::text, ?::name[], ?::text) AS given (schema_name, tables, roles)
-            JOIN pg_namespace n ON n.nspname = schema_name
-            JOIN pg_class t ON t.relnamespace = n.oid AND t.relrowsecurity AND t.relname = ANY (tables)
+            FROM (SELECT ?::name, ?::name, ?::name[], ?::text) AS given (outbox_schema, outbox, tables, roles)
+            JOIN pg_class t ON t.relrowsecurity AND t.relname = ANY (tables)
+            JOIN pg_namespace n ON n.oid = t.relnamespace AND CASE t.relname WHEN outbox THEN n.nspname = outbox_schema ELSE n.oid = :home END
             JOIN pg_roles r ON coalesce(r.rolname ~ roles, r.rolname = current_user)
             WHERE NOT (r.rolsuper OR r.rolbypassrls) AND has_any_column_privilege(r.oid, t.oid, 'SELECT')
               AND (t.relforcerowsecurity OR NOT pg_has_role(r.oid, t.relowner, 'USAGE'))
-            ORDER BY 1, 2""";
+            ORDER BY 1, 2""".replace(":home", Home.oidSql("outbox_schema", "outbox"));
 
     /** A policy can hide rows from the session's role. The SQLSTATE is PostgreSQL's own for this case. */
     public static final class HiddenRowsException extends SQLException {
@@ -113,6 +113,7 @@ public record RowSecurity(String table, String role, boolean hidesRows) {
                 FIND,
                 row -> new RowSecurity(row.getString(1), row.getString(2), row.getBoolean(3)),
                 outbox.schema(),
+                outbox.table(),
                 tables.names(outbox),
                 roles);
     }

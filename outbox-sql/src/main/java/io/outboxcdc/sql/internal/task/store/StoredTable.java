@@ -1,5 +1,9 @@
 package io.outboxcdc.sql.internal.task.store;
 
+import io.outboxcdc.sql.internal.task.Jdbc;
+
+import java.sql.Connection;
+import java.sql.SQLException;
 import java.util.Set;
 import java.util.function.BiFunction;
 
@@ -14,7 +18,8 @@ import java.util.function.BiFunction;
  * @param publications those to which the outbox was added by name
  */
 public record StoredTable(
-        QualifiedName outbox,
+        Home home,
+        long oid,
         SupportingTable kind,
         Set<String> columns,
         Set<String> privileges,
@@ -22,6 +27,29 @@ public record StoredTable(
         boolean ownedByOutboxRole,
         boolean ownedBySession,
         Set<String> publications) {
+
+    private static final String SCHEMA_NOW =
+            "SELECT nspname FROM pg_class c JOIN pg_namespace n ON n.oid = relnamespace WHERE c.oid = ?::bigint::oid AND relname = ?::name";
+
+    /** The same table under its current name. An upgrade can move it to another schema while a task runs. */
+    public StoredTable follow(Connection connection) throws SQLException {
+        String schema = Jdbc.first(connection, SCHEMA_NOW, row -> row.getString(1), oid, kind.nameBeside(outbox()))
+                .orElse(home.schema());
+        return new StoredTable(
+                new Home(schema, outbox()),
+                oid,
+                kind,
+                columns,
+                privileges,
+                ownedLikeOutbox,
+                ownedByOutboxRole,
+                ownedBySession,
+                publications);
+    }
+
+    public QualifiedName outbox() {
+        return home.outbox();
+    }
 
     public boolean exists() {
         return !columns.isEmpty();
@@ -48,16 +76,16 @@ public record StoredTable(
 
     /** The quoted and qualified name. */
     public String sql() {
-        return kind.sql(outbox);
+        return home.sql(kind);
     }
 
     /** The quoted and qualified name of another object of the outbox, such as the function {@code keep_rows}. */
     public String related(String suffix) {
-        return SupportingTable.quote(outbox.schema(), outbox.table() + "_" + suffix);
+        return home.sql(suffix);
     }
 
     /** The outbox's schema and name, in the caller's type. */
     public <T> T outbox(BiFunction<String, String, T> type) {
-        return type.apply(outbox.schema(), outbox.table());
+        return type.apply(outbox().schema(), outbox().table());
     }
 }

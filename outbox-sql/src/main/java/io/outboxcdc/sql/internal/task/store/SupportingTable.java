@@ -1,10 +1,12 @@
 package io.outboxcdc.sql.internal.task.store;
 
+import java.sql.Connection;
+import java.sql.SQLException;
 import java.util.Locale;
 
 import static java.nio.charset.StandardCharsets.UTF_8;
 
-/** The tables that support an outbox. Each is in its schema, and is named {@code <outbox>_<constant>} in lower case. */
+/** The tables that support an outbox. Each is in its {@link Home}, and is named {@code <outbox>_<constant>} in lower case. */
 public enum SupportingTable {
     SCHEMA_VERSION("script"),
     SLOT("registered_lsn"),
@@ -44,7 +46,7 @@ public enum SupportingTable {
     RECOVERY_PAGE("list_id"),
     RECOVERY_STOP("slot_name");
 
-    private static final int MAX_NAME_BYTES = 63;
+    static final int MAX_NAME_BYTES = 63;
 
     /** A column that the table has had in every release. It tells ours from a user's table of the same name. */
     final String marker;
@@ -67,16 +69,16 @@ public enum SupportingTable {
         };
     }
 
-    /** The quoted and qualified name. */
-    public String sql(QualifiedName outbox) {
-        return quote(outbox.schema(), nameBeside(outbox));
+    /** The quoted and qualified name, whether or not the table exists. It asks the catalog for the schema. */
+    public String sql(Connection connection, QualifiedName outbox) throws SQLException {
+        return OutboxStore.locate(connection, outbox).sql(this);
     }
 
     /** For a catalog query: whether the outbox of this {@code pg_class} alias has the table. */
     public String existsSql(String outbox) {
         return """
                 EXISTS (SELECT FROM pg_class supporting JOIN pg_attribute ON attrelid = supporting.oid AND attname = '%s'
-                    WHERE (supporting.relnamespace, supporting.relname) = (%2$s.relnamespace, %2$s.relname || '%3$s'))""".formatted(marker, outbox, suffix());
+                    WHERE (supporting.relnamespace, supporting.relname) = (%s, (%s.relname || '%s')::name))""".formatted(marker, Home.oidSql(outbox), outbox, suffix());
     }
 
     /**

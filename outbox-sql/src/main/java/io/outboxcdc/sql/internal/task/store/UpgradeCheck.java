@@ -67,7 +67,9 @@ public final class UpgradeCheck {
         return installed && (Part.REGISTRY.isOutdated(store) || part.isOutdated(store) || hasOldVersion(store))
                 ? Optional.of("UPGRADE_REQUIRED: the schema of %s.%s is older than %s. Run outboxctl schema apply"
                                 .formatted(
-                                        store.outbox().schema(), store.outbox().table(), part.since)
+                                        store.home().outbox().schema(),
+                                        store.home().outbox().table(),
+                                        part.since)
                         + " (docs/how-to/upgrade.md). If that stops at a lost slot, recover the slot, and run it again")
                 : Optional.empty();
     }
@@ -81,8 +83,8 @@ public final class UpgradeCheck {
                         store.connection(),
                         query,
                         row -> row.getBoolean(1),
-                        store.outbox().schema(),
-                        store.outbox().table())
+                        store.home().schema(),
+                        store.home().outbox().table())
                 .get(0);
     }
 

@@ -37,6 +37,7 @@ record ReceiptJson(JsonNode json) {
                 .put("cluster", author.cluster)
                 .put("exactly_once", author.exactlyOnce)
                 .put("stream", author.stream)
+                .put("follows_tables", true) // 15_event_rules.sql moves the tables only under such a task
                 .put("lsn", new Lsn(position).toString());
         json.set("offset", JSON.valueToTree(offset));
         ObjectNode topics = json.putObject("topics");

@@ -25,8 +25,8 @@ record RegistryTables(List<Registry> outboxes) {
             return slots.outbox((schema, table) -> new TableId(null, schema, table));
         }
 
-        SlotTable on(Session session) {
-            return new SlotTable(session.jdbc(), slots, log);
+        SlotTable on(Session session) throws SQLException {
+            return new SlotTable(session.jdbc(), slots.follow(session.jdbc()), log.follow(session.jdbc()));
         }
     }
 
@@ -90,7 +90,7 @@ record RegistryTables(List<Registry> outboxes) {
     void markReplayPending(Session session, String slot, SlotRow registration) throws SQLException {
         prepareWrite(session);
         for (Registry registry : outboxes) {
-            StoredTable slots = registry.slots();
+            StoredTable slots = registry.slots().follow(session.jdbc());
             if (session.exists(OWNERS_FUNCTION, slots.sql(), slots.outbox().table())) {
                 String sql = "SELECT " + slots.related("keep_events") + "(?::name, ?::pg_lsn, NULL::pg_lsn)";
                 session.ifAllowed(sql, row -> true, slot, new Lsn(registration.registered()).toString());

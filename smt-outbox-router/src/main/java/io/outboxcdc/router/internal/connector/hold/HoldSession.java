@@ -54,7 +54,7 @@ final class HoldSession implements AutoCloseable {
     }
 
     private final StreamSettings settings;
-    private final StoredTable tables;
+    private StoredTable tables;
     private @Nullable Session session;
 
     // The fencing token, as stored in the slot's row of <outbox>_hold_reader. Each stream starts with a higher
@@ -135,12 +135,13 @@ final class HoldSession implements AutoCloseable {
     }
 
     <T> List<T> list(String sql, RowMapper<T> reader, Object... parameters) throws SQLException {
+        Session open = connected();
         // The slot's name needs no escaping, because Debezium accepts only letters, digits and underscores in it.
         String named = PLACEHOLDER
                 .matcher(sql)
                 .replaceAll(name -> Matcher.quoteReplacement(
                         name.group(1).equals("slot") ? "'" + settings.slot() + "'" : tables.related(name.group(1))));
-        return connected().list(named, reader, parameters);
+        return open.list(named, reader, parameters);
     }
 
     /** Runs SQL with named parameters, such as {@code :step}. */
@@ -169,6 +170,7 @@ final class HoldSession implements AutoCloseable {
         if (session == null) {
             session = Session.plain(settings);
             session.execute(CONFIGURE);
+            tables = tables.follow(session.jdbc());
             RowSecurity.requireAllRows(session.jdbc(), tables.outbox(), RowSecurity.Tables.FOR_HOLDS);
             SqlTransactions.begin(session.jdbc());
         }

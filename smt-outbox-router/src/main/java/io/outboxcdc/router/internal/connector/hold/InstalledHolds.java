@@ -54,8 +54,7 @@ record InstalledHolds(StoredTable tables, boolean writable, boolean mayHaveEvent
             }
             boolean permitted = isPermitted(session, tables);
             boolean standby = session.one("SELECT pg_is_in_recovery()", row -> row.getBoolean(1));
-            String written =
-                    "SELECT FROM " + HOLD_READER.sql(tables.outbox()) + " WHERE slot_name = ? AND version >= ?";
+            String written = "SELECT FROM " + tables.home().sql(HOLD_READER) + " WHERE slot_name = ? AND version >= ?";
             boolean showsAll = writes == 0 || (permitted && session.exists(written, settings.slot(), writes));
             boolean hasRows = session.exists(rows + "starts_with(slot_name, ?)", ShardNames.base(settings.slot()));
             return Optional.of(new InstalledHolds(tables, permitted && !standby, hasRows || !showsAll));

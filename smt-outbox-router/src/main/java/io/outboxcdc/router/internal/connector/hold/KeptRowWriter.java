@@ -176,10 +176,11 @@ public final class KeptRowWriter implements AutoCloseable {
         for (Map.Entry<String, List<WholeCopyRule>> table : byTable.entrySet()) {
             table.getValue().forEach(letter -> releases.kept(table.getKey(), LetterRows.idOf(letter)));
             // A change can name a partition instead of its outbox. The row is then protected in every outbox.
-            List<StoredTable> named = outboxes(open).stream()
+            List<StoredTable> all = outboxes(open);
+            List<StoredTable> named = all.stream()
                     .filter(found -> found.outbox().toString().equals(table.getKey()))
                     .toList();
-            new LetterRows(open, named.isEmpty() ? outboxes(open) : named, disabled).keep(table.getValue());
+            new LetterRows(open, named.isEmpty() ? all : named, disabled).keep(table.getValue());
         }
     }
 
@@ -197,10 +198,12 @@ public final class KeptRowWriter implements AutoCloseable {
 
     /** The outboxes that have our SQL scripts. Any other outbox is ignored. */
     private List<StoredTable> outboxes(Session open) throws SQLException {
-        if (outboxes == null) {
-            outboxes = OutboxObjects.withKeptRows(open, settings);
+        List<StoredTable> current = new ArrayList<>();
+        for (StoredTable known : outboxes == null ? OutboxObjects.withKeptRows(open, settings) : outboxes) {
+            current.add(known.follow(open.jdbc()));
         }
-        return outboxes;
+        outboxes = current;
+        return current;
     }
 
     /** Runs statements in the writer's own session, and disconnects if they fail. */

@@ -88,6 +88,11 @@ record LetterRows(Session session, List<StoredTable> outboxes, DisabledSafeguard
                 throw e;
             }
             session.jdbc().rollback(before);
+            for (StoredTable outbox : outboxes) {
+                if (!outbox.follow(session.jdbc()).equals(outbox)) {
+                    throw e;
+                }
+            }
             disabled.add(Safeguard.KEPT_ROWS, StreamErrors.describe(e));
             return false;
         }

@@ -72,7 +72,7 @@ final class OutboxObjects {
     }
 
     private static boolean isCaptured(Session session, StreamSettings settings, StoredTable table) throws SQLException {
-        TableId id = new TableId(null, table.outbox().schema(), table.kind().nameBeside(table.outbox()));
+        TableId id = new TableId(null, table.home().schema(), table.kind().nameBeside(table.outbox()));
         return settings.captures().test(id)
                 && session.exists(IS_PUBLISHED, settings.publication(), id.schema(), id.table());
     }

@@ -79,7 +79,8 @@ final class RowReleases {
                     .map(Row::id)
                     .toArray(String[]::new);
             session.ifAllowed(
-                    "SELECT " + outbox.getValue().related("release_rows") + "(?::text[], ?::text)",
+                    "SELECT " + outbox.getValue().follow(session.jdbc()).related("release_rows")
+                            + "(?::text[], ?::text)",
                     row -> true,
                     ids,
                     slot);

@@ -16,8 +16,8 @@ import java.util.Arrays;
 import java.util.List;
 import java.util.Optional;
 
-/** A recovery list, reached through the functions of {@code sql/runtime/recovery_list.sql}. Their names are quoted and qualified. */
-record StoredList(String id, String openFunction, String rowsFunction, String endFunction) {
+/** A recovery list, reached through the functions of {@code sql/runtime/recovery_list.sql}. */
+record StoredList(String id, long table) {
 
     /**
      * A listed row.
@@ -34,10 +34,8 @@ record StoredList(String id, String openFunction, String rowsFunction, String en
 
     private static final ObjectMapper JSON = new ObjectMapper();
 
-    private static final String FIND = """
-            SELECT format('%I.%I', nspname, relname || '_open') AS open_function,
-                format('%I.%I', nspname, relname || '_rows') AS rows_function,
-                format('%I.%I', nspname, relname || '_end') AS end_function
+    private static final String FUNCTION = """
+            SELECT format('%I.%I', nspname, relname || ?)
             FROM pg_class c JOIN pg_namespace n ON n.oid = relnamespace WHERE c.oid = ?::bigint::oid""";
 
     /**
@@ -63,22 +61,15 @@ record StoredList(String id, String openFunction, String rowsFunction, String en
 
     /** Empty if the list's table is gone. */
     static Optional<StoredList> find(Session session, ListPosition position) throws SQLException {
-        return session
-                .list(
-                        FIND,
-                        row -> new StoredList(
-                                position.id(),
-                                row.getString("open_function"),
-                                row.getString("rows_function"),
-                                row.getString("end_function")),
-                        position.table())
-                .stream()
-                .findFirst();
+        return session.exists(FUNCTION, "", position.table())
+                ? Optional.of(new StoredList(position.id(), position.table()))
+                : Optional.empty();
     }
 
     /** An array that describes the outboxes. It is empty if the list is gone. */
     JsonNode outboxes(Session session) throws SQLException {
-        String json = session.one("SELECT coalesce(" + openFunction + "(?::uuid), '[]')", row -> row.getString(1), id);
+        String json = session.one(
+                "SELECT coalesce(" + function(session, "_open") + "(?::uuid), '[]')", row -> row.getString(1), id);
         try {
             return JSON.readTree(json);
         } catch (JsonProcessingException e) {
@@ -89,7 +80,7 @@ record StoredList(String id, String openFunction, String rowsFunction, String en
     /** The next rows: at least one, unless the list is finished or gone. */
     List<Row> rowsAfter(Session session, long published, int maxRows, long maxBytes) throws SQLException {
         return session.list(
-                "SELECT * FROM " + rowsFunction + "(?::uuid, ?::bigint, ?::int, ?::bigint)",
+                "SELECT * FROM " + function(session, "_rows") + "(?::uuid, ?::bigint, ?::int, ?::bigint)",
                 StoredList::row,
                 id,
                 published,
@@ -101,7 +92,12 @@ record StoredList(String id, String openFunction, String rowsFunction, String en
         // Delivery must not wait for a synchronous standby, and a CDC role is often read-only by default.
         session.execute(
                 "SELECT set_config('synchronous_commit', 'local', false), set_config('default_transaction_read_only', 'off', false)");
-        session.execute("SELECT " + endFunction + "(?::uuid)", id);
+        session.execute("SELECT " + function(session, "_end") + "(?::uuid)", id);
+    }
+
+    /** Looks the name up for each call, because an upgrade can move the function. */
+    private String function(Session session, String suffix) throws SQLException {
+        return session.one(FUNCTION, row -> row.getString(1), suffix, table);
     }
 
     private static Row row(ResultSet row) throws SQLException {
