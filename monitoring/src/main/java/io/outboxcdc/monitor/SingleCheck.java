@@ -1,5 +1,6 @@
 package io.outboxcdc.monitor;
 
+import java.util.ArrayList;
 import io.outboxcdc.health.metric.KafkaHistory;
 import io.outboxcdc.health.metric.Measurements;
 import io.outboxcdc.health.sample.HealthSample;
@@ -62,12 +63,12 @@ final class SingleCheck {
                                 .stream())
                 .toList();
         errors.forEach(err::println);
-        SlotTable table = new SlotTable(
-                verdict,
-                SlotSummary.watched(healthSample),
-                conditions,
-                errors,
-                ServerAdvice.of(healthSample, configuration.thresholds().writerAge()));
+        List<String> notices = new ArrayList<>(ServerAdvice.of(healthSample, configuration.thresholds().writerAge()));
+        for (HealthSample.ClusterStatus cluster : healthSample.clusters()) {
+            cluster.reading().reason().map(Words::sentence).ifPresent(notices::add);
+            cluster.kafkaFailure().map(Words::sentence).ifPresent(notices::add);
+        }
+        SlotTable table = new SlotTable(verdict, SlotSummary.watched(healthSample), conditions, errors, notices);
         out.println(json ? table.json() : table.text());
         if (!errors.isEmpty()) {
             return 1;

@@ -1,5 +1,6 @@
 package io.outboxcdc.health.state;
 
+import io.outboxcdc.pipeline.postgres.LoginFailure;
 import io.outboxcdc.pipeline.check.finding.ExclusionSteps;
 import io.outboxcdc.pipeline.connect.ReportedState;
 import io.outboxcdc.pipeline.connect.reader.ConnectorFacts;
@@ -58,9 +59,7 @@ final class ConnectorCauses {
             return new Inactivity("there is no connector " + name);
         }
         return new Inactivity(sample.waitReason()
-                .or(() -> sample.publication()
-                        .filter(facts -> facts.catalog().server().connectionsTaken())
-                        .map(facts -> "PostgreSQL has no free connection for it (max_connections)"))
+                .or(() -> whyNoConnection(sample))
                 .filter(reason -> found.get().reported().isRunning())
                 .map(reason -> "connector " + name + " is RUNNING, but " + reason)
                 .orElseGet(() -> why(name, found.get())));
@@ -78,6 +77,12 @@ final class ConnectorCauses {
         }
         if (sample.reported().awaitsWorker()) {
             return ReportedState.AWAIT_WORKER;
+        }
+        if (sample.reported().lacksTasks()) {
+            return ReportedState.CHECK_ADVERTISED;
+        }
+        if (sample.reported().isRunning() && !sample.isSlotActive() && whyNoConnection(sample).isPresent()) {
+            return LoginFailure.NO_CONNECTION.connectorAdvice();
         }
         boolean deleted = sample.connector() instanceof ConnectorView.Absent;
         return deleted
@@ -100,6 +105,10 @@ final class ConnectorCauses {
                 finding.state(),
                 finding.cause() + "; but " + state.whyNotRunning(name(sample)),
                 Steps.after(next, finding.steps()));
+    }
+
+    private static Optional<String> whyNoConnection(Observation sample) {
+        return sample.publication().flatMap(facts -> facts.catalog().whyNoConnection());
     }
 
     private static String why(String name, ConnectorFacts connector) {
