@@ -21,6 +21,7 @@ import io.outboxcdc.cli.slot.SlotCommand;
 import io.outboxcdc.cli.status.StatusCommand;
 import io.outboxcdc.cli.tail.TailCommand;
 import io.outboxcdc.cli.verify.VerifyCommand;
+import io.outboxcdc.router.OutboxConverter;
 import io.outboxcdc.service.DriverLog;
 import io.outboxcdc.service.ProcessText;
 import io.outboxcdc.service.Values;
@@ -30,6 +31,7 @@ import picocli.CommandLine.Command;
 import picocli.CommandLine.Help;
 import picocli.CommandLine.HelpCommand;
 import picocli.CommandLine.ITypeConverter;
+import picocli.CommandLine.IVersionProvider;
 import picocli.CommandLine.Model.UsageMessageSpec;
 import picocli.CommandLine.Option;
 import picocli.CommandLine.ParseResult;
@@ -41,6 +43,8 @@ import java.nio.charset.Charset;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.time.Instant;
+import java.util.LinkedHashMap;
+import java.util.List;
 import java.util.Map;
 import java.util.function.Function;
 
@@ -50,7 +54,7 @@ import java.util.function.Function;
         description = "Deploys, checks and repairs a PostgreSQL outbox pipeline with Debezium and Kafka.",
         mixinStandardHelpOptions = true,
         scope = ScopeType.INHERIT,
-        versionProvider = BuildVersion.class,
+        versionProvider = Outboxctl.BuildVersion.class,
         synopsisSubcommandLabel = "COMMAND",
         subcommands = {
             InitCommand.class,
@@ -165,5 +169,51 @@ public final class Outboxctl {
                 throw new TypeConversionException(e.getMessage());
             }
         };
+    }
+
+    /** The product's version, which is that of the bundled plugin. */
+    static final class BuildVersion implements IVersionProvider {
+
+        @Override
+        public String[] getVersion() {
+            return new String[] {"outboxctl " + new OutboxConverter().version()};
+        }
+    }
+
+    /** Lists the commands in the help by task. */
+    static final class CommandGroups {
+        private static final List<Map.Entry<String, List<String>>> GROUPS = List.of(
+                Map.entry("Try it", List.of("demo", "up", "consume")),
+                Map.entry("Install", List.of("init", "schema", "deploy")),
+                Map.entry("Check", List.of("list", "status", "doctor", "verify", "audit")),
+                Map.entry("Control", List.of("pause", "stop", "resume", "restart", "maintain")),
+                Map.entry("Follow events", List.of("find", "tail", "holds")),
+                Map.entry("Repair", List.of("deadletters", "inbox", "replay", "slot")));
+
+        private CommandGroups() {}
+
+        static String render(Help help) {
+            if (help.commandSpec().parent() != null) {
+                return help.commandList();
+            }
+            Map<String, Help> rest = new LinkedHashMap<>(help.subcommands());
+            StringBuilder text = new StringBuilder();
+            for (Map.Entry<String, List<String>> group : GROUPS) {
+                Map<String, Help> commands = new LinkedHashMap<>();
+                for (String name : group.getValue()) {
+                    // A key includes the command's aliases.
+                    rest.keySet().stream()
+                            .filter(key -> key.matches(name + "(,.*)?"))
+                            .findFirst()
+                            .ifPresent(key -> commands.put(key, rest.remove(key)));
+                }
+                text.append(section(help, group.getKey(), commands));
+            }
+            return text + section(help, "Other", rest);
+        }
+
+        private static String section(Help help, String heading, Map<String, Help> commands) {
+            return commands.isEmpty() ? "" : help.createHeading("%n" + heading + ":%n") + help.commandList(commands);
+        }
     }
 }

@@ -1,6 +1,5 @@
 package io.outboxcdc.monitor;
 
-import java.util.ArrayList;
 import io.outboxcdc.health.metric.KafkaHistory;
 import io.outboxcdc.health.metric.Measurements;
 import io.outboxcdc.health.sample.HealthSample;
@@ -20,6 +19,7 @@ import java.io.PrintStream;
 import java.time.Clock;
 import java.time.Duration;
 import java.time.Instant;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.concurrent.locks.LockSupport;
 import java.util.stream.Stream;
@@ -63,7 +63,8 @@ final class SingleCheck {
                                 .stream())
                 .toList();
         errors.forEach(err::println);
-        List<String> notices = new ArrayList<>(ServerAdvice.of(healthSample, configuration.thresholds().writerAge()));
+        List<String> notices = new ArrayList<>(
+                ServerAdvice.of(healthSample, configuration.thresholds().writerAge()));
         for (HealthSample.ClusterStatus cluster : healthSample.clusters()) {
             cluster.reading().reason().map(Words::sentence).ifPresent(notices::add);
             cluster.kafkaFailure().map(Words::sentence).ifPresent(notices::add);

@@ -14,6 +14,7 @@ import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
+import java.util.stream.Stream;
 
 /** The {@code --output} option of a command whose result is lines of text or one JSON object. */
 public final class CommandOutput {
@@ -73,6 +74,14 @@ public final class CommandOutput {
     /** Sets a member of the JSON result. */
     public void put(String name, Object value) {
         result.put(name, value);
+    }
+
+    /** Sets a member of the JSON result, or else prints the same facts as these lines. */
+    public void show(String name, Object value, Stream<String> lines) {
+        put(name, value);
+        if (!isJson()) {
+            lines.forEach(this::say);
+        }
     }
 
     /** Appends to an array of the JSON result. */

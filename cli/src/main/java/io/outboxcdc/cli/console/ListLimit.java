@@ -5,8 +5,6 @@ import picocli.CommandLine.Option;
 import picocli.CommandLine.ParameterException;
 import picocli.CommandLine.Spec;
 
-import java.util.List;
-
 /** The {@code --limit} option of a command that lists items. */
 public final class ListLimit {
 
@@ -34,13 +32,10 @@ public final class ListLimit {
         return limit;
     }
 
-    /** Prints the text form of a list, and how many items it omits. */
-    public void print(CommandOutput output, List<String> lines, long total) {
-        if (!output.isJson()) {
-            lines.forEach(output::say);
-        }
-        if (total > lines.size()) {
-            output.say("Not listed: " + (total - lines.size()) + " more (--limit).");
+    /** Says how many of {@code total} items a list omits. */
+    public void sayOmitted(CommandOutput output, int listed, long total) {
+        if (total > listed) {
+            output.say("Not listed: " + (total - listed) + " more (--limit).");
         }
     }
 }

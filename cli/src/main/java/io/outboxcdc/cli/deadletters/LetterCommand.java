@@ -9,6 +9,7 @@ import io.outboxcdc.delivery.table.MappedTable;
 import io.outboxcdc.delivery.table.OutboxTables;
 import io.outboxcdc.delivery.topic.EventTopics;
 import io.outboxcdc.operations.redrive.Corrections;
+import io.outboxcdc.operations.redrive.Followers;
 import io.outboxcdc.operations.redrive.LetterSource;
 import io.outboxcdc.operations.redrive.StagedLetters;
 import io.outboxcdc.operations.replay.Arrivals;
@@ -113,6 +114,17 @@ abstract class LetterCommand extends PipelineCommand {
         return topics.namesDeadLetterTopic()
                 ? Optional.empty()
                 : outbox.pipeline().chain().deadLetterDoubt(existingTopics);
+    }
+
+    /** Reports the events that were held after the resolved dead letters, and are still undelivered. */
+    void reportStillHeld(Followers.Remaining remaining) {
+        output.put("still_held", remaining.events());
+        if (remaining.letters() > 0) {
+            output.say("Still held: " + remaining.events() + ", including " + remaining.letters()
+                    + " that became dead letters. Run outboxctl deadletters list.");
+        } else if (remaining.events() > 0) {
+            output.say("Still held: " + remaining.events() + ". Run outboxctl status to see why.");
+        }
     }
 
     /** Prints the selection, and returns its size. */

@@ -199,7 +199,7 @@ final class RedriveCommand extends LetterCommand {
             }
             remaining = followers.await(wait);
         }
-        new StillHeld(remaining).print(output);
+        reportStillHeld(remaining);
         return remaining.letters() == 0;
     }
 

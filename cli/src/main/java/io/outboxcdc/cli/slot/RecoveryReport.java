@@ -38,7 +38,7 @@ record RecoveryReport(CommandOutput output) {
             output.say(
                     "  The offset is from another server, or from before a restore or failover. It will be deleted.");
         }
-        planned.facts().formerDelivery().ifPresent(warning -> output.say(TerminalText.line("warning: " + warning)));
+        planned.facts().formerDelivery().ifPresent(warning -> output.say("warning: " + warning));
         output.say(undecided ? "The connector is reading the slot, but events may be lost." : plan.summary());
         if (plan.action().replays() && target.scope().tables().pipeline().takesSnapshot()) {
             output.say(
@@ -50,9 +50,7 @@ record RecoveryReport(CommandOutput output) {
         plan.rehearsal().ifPresent(rehearsal -> {
             report.replay(
                     rehearsal, Optional.of(planned.topics()), plan.options().maxWritePause());
-            planned.whyNotListed()
-                    .ifPresent(
-                            reason -> output.say(TerminalText.line("  Rows are reinserted, because " + reason + ".")));
+            planned.whyNotListed().ifPresent(reason -> output.say("  Rows are reinserted, because " + reason + "."));
             output.put("method", plan.lists() ? "list" : "reinsert");
             rehearsal
                     .reinsertion()
@@ -86,8 +84,8 @@ record RecoveryReport(CommandOutput output) {
     void rowFilters(List<MappedTable> tables) {
         for (MappedTable table : tables) {
             table.rowFilter()
-                    .ifPresent(filter -> output.say(TerminalText.line("  Only the rows of " + table.name() + " WHERE "
-                            + filter.text() + " are published. If that filter is a mistake, correct it first.")));
+                    .ifPresent(filter -> output.say("  Only the rows of " + table.name() + " WHERE " + filter.text()
+                            + " are published. If that filter is a mistake, correct it first."));
         }
     }
 

@@ -2,6 +2,7 @@ package io.outboxcdc.cli.slot;
 
 import io.outboxcdc.cli.console.ReorderingOption;
 import io.outboxcdc.cli.console.TerminalText;
+import io.outboxcdc.cli.slot.SlotCommand.SlotAdvanceCommand;
 import io.outboxcdc.delivery.rule.ReusedIds;
 import io.outboxcdc.health.state.DebeziumServerAdvice;
 import io.outboxcdc.operations.recovery.Rehearsal;

@@ -1,8 +1,8 @@
 package io.outboxcdc.cli.slot;
 
 import io.outboxcdc.operations.recovery.Rehearsal;
-import io.outboxcdc.operations.recovery.selection.Account;
-import io.outboxcdc.operations.recovery.selection.RemovedCounts;
+import io.outboxcdc.operations.recovery.selection.Selected.Account;
+import io.outboxcdc.operations.recovery.selection.Selected.RemovedCounts;
 import io.outboxcdc.operations.replay.InsertOrder;
 import io.outboxcdc.operations.replay.ReplayQueue;
 import io.outboxcdc.operations.replay.SideEffects;

@@ -1,11 +1,11 @@
 package io.outboxcdc.health.state;
 
-import io.outboxcdc.pipeline.postgres.LoginFailure;
 import io.outboxcdc.pipeline.check.finding.ExclusionSteps;
 import io.outboxcdc.pipeline.connect.ReportedState;
 import io.outboxcdc.pipeline.connect.reader.ConnectorFacts;
 import io.outboxcdc.pipeline.model.ExpectedSlot;
 import io.outboxcdc.pipeline.model.ExpectedSlot.ConnectorRef;
+import io.outboxcdc.pipeline.postgres.LoginFailure;
 
 import java.util.Optional;
 
@@ -81,7 +81,9 @@ final class ConnectorCauses {
         if (sample.reported().lacksTasks()) {
             return ReportedState.CHECK_ADVERTISED;
         }
-        if (sample.reported().isRunning() && !sample.isSlotActive() && whyNoConnection(sample).isPresent()) {
+        if (sample.reported().isRunning()
+                && !sample.isSlotActive()
+                && whyNoConnection(sample).isPresent()) {
             return LoginFailure.NO_CONNECTION.connectorAdvice();
         }
         boolean deleted = sample.connector() instanceof ConnectorView.Absent;

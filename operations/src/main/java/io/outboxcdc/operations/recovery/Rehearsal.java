@@ -1,9 +1,9 @@
 package io.outboxcdc.operations.recovery;
 
-import io.outboxcdc.operations.recovery.selection.Account;
 import io.outboxcdc.operations.recovery.selection.OlderRows;
-import io.outboxcdc.operations.recovery.selection.RemovedCounts;
 import io.outboxcdc.operations.recovery.selection.Selected;
+import io.outboxcdc.operations.recovery.selection.Selected.Account;
+import io.outboxcdc.operations.recovery.selection.Selected.RemovedCounts;
 import io.outboxcdc.operations.recovery.selection.SelectionScope;
 import io.outboxcdc.operations.replay.InsertOrder;
 import io.outboxcdc.operations.replay.ReplayQueue;

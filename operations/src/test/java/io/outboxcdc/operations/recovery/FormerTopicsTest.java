@@ -1,5 +1,6 @@
 package io.outboxcdc.operations.recovery;
 
+import io.outboxcdc.operations.recovery.FormerDelivery.FormerTopics;
 import io.outboxcdc.pipeline.model.Pipeline;
 import io.outboxcdc.sql.internal.task.Receipt;
 import org.junit.jupiter.params.ParameterizedTest;

@@ -1,5 +1,6 @@
 package io.outboxcdc.operations.recovery;
 
+import io.outboxcdc.operations.recovery.OffsetHistory.KeptWal;
 import io.outboxcdc.pipeline.connect.offset.Divergence;
 import io.outboxcdc.sql.internal.task.Lsn;
 import io.outboxcdc.sql.internal.task.OffsetKey;

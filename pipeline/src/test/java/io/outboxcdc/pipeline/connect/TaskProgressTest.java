@@ -1,5 +1,6 @@
 package io.outboxcdc.pipeline.connect;
 
+import io.outboxcdc.pipeline.connect.TaskWait.TaskProgress;
 import org.junit.jupiter.api.Test;
 
 import java.util.Optional;

@@ -12,7 +12,7 @@ import io.outboxcdc.it.sql.fixture.AuditedDatabase;
 import io.outboxcdc.it.sql.fixture.AuditedRecovery;
 import io.outboxcdc.it.sql.fixture.Recovery;
 import io.outboxcdc.it.sql.fixture.Upkeep;
-import io.outboxcdc.operations.recovery.selection.RemovedCounts;
+import io.outboxcdc.operations.recovery.selection.Selected.RemovedCounts;
 import io.outboxcdc.sql.SqlScripts;
 import org.awaitility.Awaitility;
 import org.junit.jupiter.api.Tag;

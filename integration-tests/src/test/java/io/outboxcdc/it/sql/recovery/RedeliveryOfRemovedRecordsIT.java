@@ -8,7 +8,7 @@ import io.outboxcdc.it.sql.fixture.MemoryTopics;
 import io.outboxcdc.it.sql.fixture.TestDatabase;
 import io.outboxcdc.operations.recovery.Rehearsal;
 import io.outboxcdc.operations.recovery.selection.AbsencePolicy;
-import io.outboxcdc.operations.recovery.selection.RemovedCounts;
+import io.outboxcdc.operations.recovery.selection.Selected.RemovedCounts;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;

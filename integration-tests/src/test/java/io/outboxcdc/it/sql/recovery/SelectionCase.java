@@ -1,7 +1,7 @@
 package io.outboxcdc.it.sql.recovery;
 
 import io.outboxcdc.it.sql.fixture.AuditedDatabase;
-import io.outboxcdc.operations.recovery.selection.PassedEvidence;
+import io.outboxcdc.operations.recovery.selection.Selection.PassedEvidence;
 import io.outboxcdc.pipeline.postgres.Sql;
 import io.outboxcdc.sql.internal.task.PassedTransactions;
 import io.outboxcdc.sql.internal.task.PassedTransactions.Bound;

@@ -1,5 +1,6 @@
 package io.outboxcdc.operations.recovery.selection;
 
+import io.outboxcdc.operations.recovery.selection.Selection.PriorEvidence;
 import io.outboxcdc.operations.replay.ReplayQueue;
 import io.outboxcdc.pipeline.postgres.Sql;
 import io.outboxcdc.sql.internal.task.ListPosition;

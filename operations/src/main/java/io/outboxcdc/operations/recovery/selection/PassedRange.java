@@ -2,6 +2,7 @@ package io.outboxcdc.operations.recovery.selection;
 
 import io.outboxcdc.delivery.table.MappedTable;
 import io.outboxcdc.delivery.table.Transactions;
+import io.outboxcdc.operations.recovery.selection.Selection.PassedEvidence;
 import io.outboxcdc.pipeline.postgres.Sql;
 import io.outboxcdc.pipeline.postgres.slot.PublicationChange;
 import io.outboxcdc.sql.internal.task.PassedTransactions;

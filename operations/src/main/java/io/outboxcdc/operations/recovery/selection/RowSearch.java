@@ -10,6 +10,7 @@ import io.outboxcdc.delivery.table.MappedTable;
 import io.outboxcdc.delivery.table.OutboxTables;
 import io.outboxcdc.delivery.topic.EventTopics;
 import io.outboxcdc.delivery.verify.Focus;
+import io.outboxcdc.operations.recovery.selection.Selection.PriorEvidence;
 import io.outboxcdc.operations.replay.ReplayQueue;
 import io.outboxcdc.pipeline.Words;
 import io.outboxcdc.pipeline.operation.ProgressLog;

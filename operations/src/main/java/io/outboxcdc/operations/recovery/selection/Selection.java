@@ -1,11 +1,15 @@
 package io.outboxcdc.operations.recovery.selection;
 
 import io.outboxcdc.delivery.checkpoint.Checkpoints;
+import io.outboxcdc.delivery.rule.Rewind;
+import io.outboxcdc.delivery.table.UnfinishedList;
 import io.outboxcdc.delivery.verify.FindingSink;
 import io.outboxcdc.delivery.verify.Focus;
 import io.outboxcdc.delivery.verify.Verification;
 import io.outboxcdc.delivery.verify.VerifyOptions;
 import io.outboxcdc.delivery.verify.VerifyResult;
+import io.outboxcdc.sql.internal.task.ListPosition;
+import io.outboxcdc.sql.internal.task.PassedTransactions;
 
 import java.sql.SQLException;
 import java.util.List;
@@ -74,5 +78,56 @@ public final class Selection {
     private Verification verification(VerifyOptions options, FindingSink findings) {
         boolean ignoreCheckpoints = !search.trustsCheckpoints();
         return new Verification(options, search.progress(), findings, ignoreCheckpoints);
+    }
+
+    /**
+     * What is known about delivery before Kafka is read.
+     *
+     * @param usesCheckpoints whether to leave out what the audit has verified
+     * @param list the list of an earlier recovery, whose unpublished events nothing but a record excuses
+     * @param position how far the connector has published a list
+     */
+    public record PriorEvidence(
+            boolean usesCheckpoints,
+            Optional<UnfinishedList> list,
+            Optional<ListPosition> position,
+            Optional<Rewind> rewind) {
+        public static final PriorEvidence NONE =
+                new PriorEvidence(false, Optional.empty(), Optional.empty(), Optional.empty());
+        public static final PriorEvidence CHECKPOINTS =
+                new PriorEvidence(true, Optional.empty(), Optional.empty(), Optional.empty());
+
+        Optional<String> listedIds() {
+            return list.map(unfinished -> unfinished.unpublishedIds(position));
+        }
+    }
+
+    /**
+     * The transactions that the connector's offset covers, in WAL that this server has.
+     *
+     * @param promoted whether the server has left the offset's timeline since
+     */
+    public record PassedEvidence(PassedTransactions transactions, boolean promoted) {}
+
+    /**
+     * An outbox that has been compared with Kafka. Its methods need auto-commit mode. Not thread-safe.
+     *
+     * @param topics the event topics that were read
+     * @param deletedFromList how many events of an earlier, unfinished list have neither a row nor a record
+     */
+    public record Compared(RowSearch search, List<String> topics, long deletedFromList) {
+
+        /** Reads what the connector has delivered since. Returns false if the comparison must be repeated, because Kafka lost records. */
+        public boolean readNewRecords() throws SQLException, InterruptedException {
+            return search.readNewRecords();
+        }
+
+        /** Reads what Kafka has removed from the topics, if the policy depends on that. */
+        public MissingEvents missingEvents(AbsencePolicy policy) throws SQLException, InterruptedException {
+            return new MissingEvents(
+                    search.scope(),
+                    Optional.of(search),
+                    search.absenceEvidence().under(policy));
+        }
     }
 }

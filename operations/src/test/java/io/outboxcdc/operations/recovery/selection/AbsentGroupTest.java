@@ -1,6 +1,7 @@
 package io.outboxcdc.operations.recovery.selection;
 
 import io.outboxcdc.delivery.rule.Fact;
+import io.outboxcdc.operations.recovery.selection.RemovedRecords.AbsentGroup;
 import org.jspecify.annotations.Nullable;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;

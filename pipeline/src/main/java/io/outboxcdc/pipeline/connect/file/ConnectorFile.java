@@ -1,6 +1,15 @@
 package io.outboxcdc.pipeline.connect.file;
 
+import com.fasterxml.jackson.core.JsonLocation;
+import com.fasterxml.jackson.core.JsonParser;
+import com.fasterxml.jackson.core.JsonProcessingException;
+import com.fasterxml.jackson.databind.DeserializationFeature;
 import com.fasterxml.jackson.databind.JsonNode;
+import com.fasterxml.jackson.databind.ObjectMapper;
+import com.fasterxml.jackson.databind.cfg.JsonNodeFeature;
+import com.fasterxml.jackson.databind.node.JsonNodeFactory;
+import com.fasterxml.jackson.databind.node.ObjectNode;
+import io.outboxcdc.service.PropertiesText;
 
 import java.util.Collections;
 import java.util.List;
@@ -101,6 +110,62 @@ public record ConnectorFile(Optional<String> name, Map<String, String> settings)
     private static void requireAtMost(int limit, int found, String what) {
         if (found > limit) {
             throw new IllegalArgumentException("it has " + found + " " + what + ", and the limit is " + limit);
+        }
+    }
+
+    /** Parses JSON as strictly as Kafka Connect does. Errors quote no value, only the unexpected character. */
+    static final class ConnectorJson {
+        private static final ObjectMapper JSON = new ObjectMapper()
+                .enable(JsonParser.Feature.STRICT_DUPLICATE_DETECTION)
+                .enable(
+                        DeserializationFeature.FAIL_ON_TRAILING_TOKENS,
+                        DeserializationFeature.USE_BIG_DECIMAL_FOR_FLOATS)
+                .configure(JsonNodeFeature.STRIP_TRAILING_BIGDECIMAL_ZEROES, false);
+
+        private ConnectorJson() {}
+
+        static JsonNode parse(String text) {
+            try {
+                return JSON.readTree(text);
+            } catch (JsonProcessingException e) {
+                JsonLocation at = e.getLocation();
+                if (at == null) {
+                    throw new IllegalArgumentException("the JSON is nested too deeply or has an oversized value");
+                }
+                // Jackson quotes such a token, which can be a password.
+                String cause = e.getOriginalMessage().startsWith("Unrecognized token")
+                        ? "A value lacks its double quotes"
+                        : e.getOriginalMessage();
+                throw new IllegalArgumentException(
+                        "invalid JSON at line " + at.getLineNr() + ", column " + at.getColumnNr() + ": " + cause
+                                + ". Write one object, with straight double quotes and without comments or a trailing comma");
+            } catch (NumberFormatException e) {
+                throw new IllegalArgumentException("a number in the JSON is out of range; put it in double quotes");
+            }
+        }
+    }
+
+    /** Reads the properties file of a standalone worker's connector. Errors quote no value. */
+    static final class ConnectorProperties {
+
+        private ConnectorProperties() {}
+
+        static JsonNode parse(String text) {
+            PropertiesText parsed = PropertiesText.parse(text);
+            ObjectNode settings = JsonNodeFactory.instance.objectNode();
+            parsed.entries().forEach((key, value) -> {
+                if (parsed.duplicateKeys().contains(key)) {
+                    throw new IllegalArgumentException("duplicate key '" + key + "'; keep one");
+                }
+                // Connect trims values when it parses them.
+                String trimmed = value.trim();
+                if (trimmed.matches("\"[^\"]*\"|'[^']*'") && !key.endsWith("password")) {
+                    throw new IllegalArgumentException(
+                            "remove the quotes around the value of " + key + "; in properties they are part of it");
+                }
+                settings.put(key, trimmed);
+            });
+            return settings;
         }
     }
 }
