@@ -17,6 +17,7 @@ import org.apache.kafka.clients.consumer.OffsetAndTimestamp;
 import org.apache.kafka.common.KafkaException;
 import org.apache.kafka.common.PartitionInfo;
 import org.apache.kafka.common.TopicPartition;
+import org.apache.kafka.common.errors.TimeoutException;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -53,6 +54,9 @@ public final class KafkaReader implements AutoCloseable {
     private final Set<TopicPartition> heartbeatPartitions = new HashSet<>();
     /** Where to resume after a topic was unavailable. */
     private final Map<TopicPartition, Long> next = new HashMap<>();
+
+    /** The topics of the latest listing, if none of their leaders accepted a connection. */
+    private Map<String, List<PartitionInfo>> unreachable = Map.of();
 
     private @Nullable Consumer<byte[], byte[]> consumer;
     private boolean first = true;
@@ -124,10 +128,7 @@ public final class KafkaReader implements AutoCloseable {
     private void assign(Consumer<byte[], byte[]> open, List<ConnectorFacts> connectors) {
         Map<TopicPartition, List<String>> wanted = new HashMap<>();
         Set<TopicPartition> ofHeartbeats = new HashSet<>();
-        Map<String, List<PartitionInfo>> topics = open.listTopics(timeout);
-        if (first || failures > 0) {
-            KafkaFailure.requireReachableLeaders(settings, topics);
-        }
+        Map<String, List<PartitionInfo>> topics = listTopics(open);
         for (ConnectorFacts connector : connectors) {
             String heartbeat = connector.pipeline().heartbeatTopic().orElse("");
             boolean counted =
@@ -161,6 +162,23 @@ public final class KafkaReader implements AutoCloseable {
         connectorsOf.putAll(wanted);
         heartbeatPartitions.clear();
         heartbeatPartitions.addAll(ofHeartbeats);
+    }
+
+    /** A client that cannot reach the brokers times out until it returns to the bootstrap address. Both have the same cause. */
+    private Map<String, List<PartitionInfo>> listTopics(Consumer<byte[], byte[]> open) {
+        Map<String, List<PartitionInfo>> topics;
+        try {
+            topics = open.listTopics(timeout);
+        } catch (TimeoutException e) {
+            KafkaFailure.requireReachableLeaders(settings, unreachable);
+            throw e;
+        }
+        if (first || failures > 0) {
+            unreachable = topics;
+            KafkaFailure.requireReachableLeaders(settings, topics);
+            unreachable = Map.of();
+        }
+        return topics;
     }
 
     /**
