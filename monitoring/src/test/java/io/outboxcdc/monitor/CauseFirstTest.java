@@ -3,6 +3,7 @@ package io.outboxcdc.monitor;
 import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.ObjectMapper;
 import io.outboxcdc.health.alert.AlertRule;
+import io.outboxcdc.health.alert.Diagnosis;
 import io.outboxcdc.health.metric.Measurement;
 import io.outboxcdc.health.metric.Metric;
 import io.outboxcdc.health.sample.HealthSample;
@@ -19,6 +20,7 @@ import io.outboxcdc.monitor.incident.SlotDependencies;
 import io.outboxcdc.monitor.serve.Histories;
 import io.outboxcdc.monitor.serve.Pages;
 import io.outboxcdc.monitor.serve.View;
+import io.outboxcdc.pipeline.Problem;
 import io.outboxcdc.pipeline.Reading;
 import io.outboxcdc.pipeline.postgres.StandbyNames;
 import io.outboxcdc.pipeline.postgres.slot.ServiceReport;
@@ -199,6 +201,24 @@ class CauseFirstTest {
         watch(1, TestSamples.of(healthy().kafkaDown().offsetUnreadable()));
 
         assertThat(page().at("/slots/0/problem/fix").asText()).startsWith("Check the brokers");
+    }
+
+    @Test
+    void aClassifiedFailureGivesTheNextStep() {
+        Problem full = Problem.error("CODE", "server", "too many connections", "Raise max_connections.");
+        HealthSample sample = new HealthSample(
+                NOW,
+                Duration.ZERO,
+                List.of(new HealthSample.DatabaseStatus(
+                        "shop", Reading.failed(full), Optional.empty(), OptionalDouble.empty(), List.of(), Map.of())),
+                List.of(),
+                List.of());
+
+        Diagnosis text = details.of(sample, List.of(), Map.of())
+                .of(AlertRule.DATABASE_UNREADABLE, Map.of("database", "shop"), false);
+
+        assertThat(text.first(Diagnosis.Kind.STEP)).contains("Raise max_connections.");
+        assertThat(text.text()).containsOnlyOnce("max_connections").containsIgnoringCase("too many connections");
     }
 
     @Test

@@ -219,7 +219,7 @@ public enum AlertRule {
     DATABASE_UNREADABLE(page(Fault.DATABASE_OUTAGE, "The database cannot be read")
             .when(is(Metric.DATABASE_UP, 0), ofMinutes(1))
             .counts(Effect.UNKNOWN)
-            .ofServer(alert -> Causes.database(alert.database().reading().reason()), _ -> "It is reachable again.")),
+            .ofServer(alert -> Causes.database(alert.database().reading()), _ -> "It is reachable again.")),
     KAFKA_UNREADABLE(page(Fault.KAFKA_OUTAGE, "The monitor cannot reach Kafka")
             .when(is(Metric.KAFKA_UP, 0), ofMinutes(2))
             .counts(Effect.UNKNOWN)

@@ -2,17 +2,20 @@ package io.outboxcdc.health.alert;
 
 import io.outboxcdc.health.sample.HealthSample;
 import io.outboxcdc.health.sample.SlotStatus;
+import io.outboxcdc.health.state.ConnectorView;
 import io.outboxcdc.health.state.Observation;
 import io.outboxcdc.health.state.RecoveryAdvice;
 import io.outboxcdc.health.state.Retention;
 import io.outboxcdc.health.state.SlotState;
 import io.outboxcdc.pipeline.Problem;
+import io.outboxcdc.pipeline.Reading;
 import io.outboxcdc.pipeline.Words;
 import io.outboxcdc.pipeline.binding.Misdirection;
 import io.outboxcdc.pipeline.check.finding.CommandHints;
 import io.outboxcdc.pipeline.connect.TaskFailure;
 import io.outboxcdc.pipeline.postgres.slot.SlotRegistration;
 
+import java.util.Map;
 import java.util.Optional;
 
 import static io.outboxcdc.health.alert.Diagnosis.Kind.BACKGROUND;
@@ -29,6 +32,9 @@ public final class Causes {
 
     /** What keeps a slot from delivering, or the monitor from seeing that, whether or not an alert fires yet. */
     public static Optional<Problem> problem(SlotStatus slot, HealthSample all) {
+        if (slot.observation().isRelayed()) {
+            return Optional.empty();
+        }
         Diagnosis found = ofState(slot);
         Optional<HealthSample.ClusterStatus> cluster =
                 slot.expected().connector().flatMap(connector -> all.cluster(connector.cluster()));
@@ -37,8 +43,8 @@ public final class Causes {
                 && slot.observation().kafkaFailure().isPresent()) {
             found = kafka(cluster.get());
         } else if (found.first(CAUSE).isEmpty()
-                && slot.observation().connectFailure().isPresent()) {
-            found = connect(slot.observation().connectFailure());
+                && slot.observation().connector() instanceof ConnectorView.Unreachable(Reading<?> failed)) {
+            found = connect(failed);
         }
         return found.problem("slot " + slot.expected().key());
     }
@@ -56,7 +62,7 @@ public final class Causes {
         String missing =
                 dropped ? "The monitor has dropped %s before its WAL filled the disk." : "The %s does not exist.";
         return switch (status.finding().state()) {
-            case UNKNOWN -> database(sample.server().reason());
+            case UNKNOWN -> database(sample.server());
             case MISSING ->
                 sample.wrongDatabase()
                         .map(Causes::misdirected)
@@ -170,29 +176,37 @@ public final class Causes {
         };
     }
 
-    static Diagnosis database(Optional<String> error) {
+    static Diagnosis database(Reading<?> failed) {
         return cause(AlertRule.DATABASE_UNREADABLE, "The monitor cannot read the database.")
-                .quoting(error)
-                .step("Check that the server is running and accepts the monitor's login.");
+                .and(failure(failed, "Check that the server is running and accepts the monitor's login."));
     }
 
     static Diagnosis kafka(HealthSample.ClusterStatus cluster) {
         String ownAccess = "Kafka Connect can reach it, so events can flow. Check connect." + cluster.name()
                 + ".kafka.* in the monitor's configuration, and the network path to the brokers.";
-        Diagnosis outage = kafka(cluster.kafkaFailure());
-        return cluster.connectReadsKafka() ? outage.only(ERROR).step(ownAccess) : outage;
+        Reading<?> failed = cluster.kafka().orElse(Reading.known(Map.of()));
+        return cluster.connectReadsKafka()
+                ? cause(AlertRule.KAFKA_UNREADABLE, "").and(failure(failed, "")).urging(ownAccess)
+                : kafka(failed);
     }
 
-    private static Diagnosis kafka(Optional<String> error) {
+    private static Diagnosis kafka(Reading<?> failed) {
         return cause(AlertRule.KAFKA_UNREADABLE, "Kafka is unreachable.")
-                .quoting(error)
-                .step("Check the brokers, and restart those that are down.");
+                .and(failure(failed, "Check the brokers, and restart those that are down."));
     }
 
-    static Diagnosis connect(Optional<String> error) {
+    static Diagnosis connect(Reading<?> failed) {
         return cause(AlertRule.CONNECT_UNREADABLE, "The monitor cannot read Kafka Connect.")
-                .quoting(error)
-                .step("Check the Connect workers.");
+                .and(failure(failed, "Check the Connect workers."));
+    }
+
+    /** Quotes the server's error, with the remedy that the commands give for it too. {@code usual} is the step for an unknown cause. */
+    private static Diagnosis failure(Reading<?> failed, String usual) {
+        return NONE.quoting(failed.problem().map(Problem::cause).or(failed::reason))
+                .step(failed.problem()
+                        .map(Problem::fix)
+                        .filter(fix -> !fix.isEmpty())
+                        .orElse(usual));
     }
 
     static Diagnosis misdirected(Misdirection wrong) {
@@ -211,13 +225,13 @@ public final class Causes {
             return cause(rule, client + (sample.isConnectorStopped() ? " is stopped." : " is paused."));
         }
         if (sample.isKafkaDown()) {
-            return kafka(sample.kafkaFailure());
+            return kafka(sample.kafka().orElseThrow());
         }
         // A connected client does not stall because its worker's REST API is unavailable.
-        if (sample.connectFailure().isPresent() && !sample.isSlotActive()) {
+        if (sample.connector() instanceof ConnectorView.Unreachable(Reading<?> failed) && !sample.isSlotActive()) {
             return sample.misdirection(Misdirection.Kind.CONNECTOR)
                     .map(Causes::misdirected)
-                    .orElse(connect(sample.connectFailure()));
+                    .orElse(connect(failed));
         }
         if (sample.failure().isEmpty()) {
             return cause(rule, unexplained);

@@ -35,9 +35,7 @@ record ClusterAlert(AlertContext context, HealthSample.ClusterStatus cluster) {
     Diagnosis connect() {
         boolean lacksKafka = cluster.kafkaFailure().isPresent() && !cluster.connectReadsKafka();
         return misdirected(cluster.reading().reason())
-                .orElseGet(() -> lacksKafka
-                        ? Causes.kafka(cluster)
-                        : Causes.connect(cluster.reading().reason()));
+                .orElseGet(() -> lacksKafka ? Causes.kafka(cluster) : Causes.connect(cluster.reading()));
     }
 
     Diagnosis failedTask() {

@@ -228,7 +228,7 @@ public final class Sampler {
         if (foreign != null) {
             return new Evaluator.Input(
                     slot,
-                    new ConnectorView.Unreachable(foreign.message()),
+                    new ConnectorView.Unreachable(Reading.unknown(foreign.message())),
                     Optional.empty(),
                     Optional.empty(),
                     Optional.of(foreign));

@@ -12,7 +12,7 @@ public sealed interface ConnectorView {
     /** No Connect cluster is named for the slot. */
     record NotWatched() implements ConnectorView {}
 
-    record Unreachable(String why) implements ConnectorView {}
+    record Unreachable(Reading<?> failed) implements ConnectorView {}
 
     /** Connect answers, and has no such connector. */
     record Absent() implements ConnectorView {}
@@ -21,8 +21,8 @@ public sealed interface ConnectorView {
 
     /** The view of one connector in a cluster's answer. */
     static ConnectorView of(Reading<Map<String, ConnectorFacts>> cluster, String name) {
-        if (cluster instanceof Reading.Unknown<Map<String, ConnectorFacts>> unknown) {
-            return new Unreachable(unknown.why());
+        if (cluster.value().isEmpty()) {
+            return new Unreachable(cluster);
         }
         return cluster.value()
                 .map(all -> all.get(name))

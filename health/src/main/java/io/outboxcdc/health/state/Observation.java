@@ -200,7 +200,7 @@ public record Observation(
     }
 
     public Optional<String> connectFailure() {
-        return connector instanceof ConnectorView.Unreachable(String why) ? Optional.of(why) : Optional.empty();
+        return connector instanceof ConnectorView.Unreachable(Reading<?> failed) ? failed.reason() : Optional.empty();
     }
 
     public Optional<String> kafkaFailure() {

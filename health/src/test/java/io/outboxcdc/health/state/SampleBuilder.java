@@ -746,7 +746,7 @@ public final class SampleBuilder {
 
     private ConnectorView connectorView() {
         if (connectDown.isPresent()) {
-            return new ConnectorView.Unreachable(connectDown.get());
+            return new ConnectorView.Unreachable(Reading.unknown(connectDown.get()));
         }
         if (!connectorThere) {
             return new ConnectorView.Absent();

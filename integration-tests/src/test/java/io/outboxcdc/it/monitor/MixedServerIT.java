@@ -117,7 +117,7 @@ class MixedServerIT {
             });
             assertThat(page.locator("#wal tbody meter")).hasCount(5);
             assertThat(page.locator("#wal tbody tr").first())
-                    .containsText(Pattern.compile("old_etl.*INACTIVE.* of 512 MB\\d+ (s|min)"));
+                    .containsText(Pattern.compile("old_etl.*INACTIVE.* of the 512 MB limit\\d+ (s|min)"));
             assertThat(page.locator("#alerts .group")).hasCount(1);
             screenshot(page, "overview");
             Files.writeString(Path.of("target", "slot-monitor-webhook.txt"), watched.everythingTold());

@@ -22,7 +22,12 @@ record LetterSteps(CommandHints hints, List<Router> routers, List<String> column
      * @param column the one to correct; empty if the command is complete
      * @param otherwise what makes the command work without a correction; empty if nothing does
      */
-    record Step(String advice, String command, String column, String example, String otherwise) {}
+    record Step(String advice, String command, String column, String example, String otherwise) {
+
+        Step(String advice, String command) {
+            this(advice, command, "", "", "");
+        }
+    }
 
     Step of(DeadLetter letter) {
         Headers headers = letter.record().headers();
@@ -37,10 +42,7 @@ record LetterSteps(CommandHints hints, List<Router> routers, List<String> column
                 ? of(held.reason(), held.letter(), false, Optional.empty())
                 : new Step(
                         "Resolve its dead letter by the position that this command lists.",
-                        hints.complete("outboxctl deadletters list"),
-                        "",
-                        "",
-                        "");
+                        hints.complete("outboxctl deadletters list"));
     }
 
     private Step of(String reason, String letter, boolean rebuild, Optional<String> blamed) {
@@ -79,18 +81,12 @@ record LetterSteps(CommandHints hints, List<Router> routers, List<String> column
             case "CLOUDEVENT_INVALID" ->
                 new Repair(redrive, blamed.or(() -> of.apply(ColumnRole.EVENT_TYPE)), "")
                         .enter("a value that CloudEvents allows", "");
-            case "COLUMN_UNDECODABLE" ->
-                new Step("A redrive reads the row again, with its current columns.", redrive, "", "", "");
+            case "COLUMN_UNDECODABLE" -> new Step("A redrive reads the row again, with its current columns.", redrive);
             case "MESSAGE_INVALID", "MESSAGE_NOT_TRANSACTIONAL" ->
                 new Step(
                         "If the message was an event, write it again with outbox_emit. Then discard the letter.",
-                        command("discard", letter),
-                        "",
-                        "",
-                        "");
-            default ->
-                new Step(
-                        "First fix what the letter reports, or the redrive makes another letter.", redrive, "", "", "");
+                        command("discard", letter));
+            default -> new Step("First fix what the letter reports, or the redrive makes another letter.", redrive);
         };
     }
 

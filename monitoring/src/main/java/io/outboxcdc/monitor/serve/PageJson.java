@@ -296,7 +296,8 @@ final class PageJson {
     private SlotCard card(SlotStatus slot) {
         ExpectedSlot expected = slot.expected();
         Optional<ServerFacts> server = sample.lastKnown(expected);
-        Diagnosis cause = Causes.of(slot);
+        // The polling relay needs no slot.
+        Diagnosis cause = slot.observation().isRelayed() ? Diagnosis.NONE : Causes.of(slot);
         Optional<String> recovery = slot.observation()
                 .recovery()
                 .filter(_ -> slot.finding().state() == SlotState.CATCHING_UP)

@@ -177,6 +177,25 @@ class PageAdviceIT extends EachPostgresVersion {
     }
 
     @Test
+    void amongSeveralPipelinesTheLookupAsksWhichToSearch() throws Exception {
+        List<String> options = List.of(
+                "http.token=" + TOKEN,
+                "database.main.slots=outbox,billing",
+                "database.main.slot.billing.table=public.invoices");
+
+        try (SlotMonitor monitor = TestMonitors.start(folder, Map.of("JDBC_URL", database.url("postgres")), options);
+                Page page = open(monitor)) {
+            page.getByLabel("Pipeline to search").selectOption("main/billing");
+            page.getByLabel("Event id").fill("4711");
+            page.evaluate("load()");
+
+            Request lookup = page.waitForRequest(
+                    "**/api/pipeline/event*", () -> page.getByLabel("Event id").press("Enter"));
+            assertThat(lookup.url()).contains("billing", "id=4711");
+        }
+    }
+
+    @Test
     void unlockingLeadsToTheLookup() throws Exception {
         try (SlotMonitor monitor = monitor(database.url("postgres"), "http.token=" + TOKEN);
                 Page page = open(monitor)) {
