@@ -23,51 +23,63 @@ import java.time.Duration;
 import java.util.List;
 import java.util.Optional;
 import java.util.Set;
-import java.util.function.Consumer;
 import java.util.function.Predicate;
 import java.util.function.Supplier;
 
-/**
- * Repeats the audit of one pipeline until its thread is interrupted.
- *
- * @param delayed is told after each round which outboxes must keep their rows until a later one
- */
-record AuditLoop(
-        DatabaseTarget database,
-        List<ExpectedSlot> shards,
-        Configuration configuration,
-        Duration interval,
-        Supplier<HealthSample> healthSample,
-        Consumer<Predicate<TableName>> delayed) {
+/** Repeats the audit of one pipeline. Other threads may only call {@link #obstacle} and {@link #delays}. */
+final class AuditLoop {
 
-    static final Predicate<TableName> ALL = outbox -> true;
+    private static final Predicate<TableName> ALL = outbox -> true;
     private static final Predicate<TableName> NONE = ALL.negate();
 
     private static final Logger LOG = LoggerFactory.getLogger("slot-monitor.audit");
     private static final Duration MAX_EXTENDED_PAUSE = Duration.ofMinutes(1);
 
-    AuditLog newLog() {
-        return new AuditLog(shards.get(0).key(), this::log);
+    private final DatabaseTarget database;
+    private final List<ExpectedSlot> shards;
+    private final Configuration configuration;
+    private final Duration interval;
+    private final Supplier<HealthSample> healthSample;
+    private final Audit audit;
+    private final AuditLog log;
+    private final long begin = System.nanoTime();
+    private volatile Predicate<TableName> delayed = ALL;
+
+    AuditLoop(
+            DatabaseTarget database,
+            List<ExpectedSlot> shards,
+            Configuration configuration,
+            Duration interval,
+            Supplier<HealthSample> healthSample) {
+        this.database = database;
+        this.shards = shards;
+        this.configuration = configuration;
+        this.interval = interval;
+        this.healthSample = healthSample;
+        this.audit = new Audit(database.address(), shards.get(0).slot(), Audit.SMALL_TABLE_BYTES);
+        this.log = new AuditLog(shards.get(0).key(), this::log);
     }
 
-    void run(AuditLog log) {
-        Audit audit = new Audit(database.address(), shards.get(0).slot(), Audit.SMALL_TABLE_BYTES);
-        long begin = System.nanoTime();
-        try {
-            // A sample establishes that the connector reads this database.
-            while (healthSample.get().databases().isEmpty()) {
-                Thread.sleep(100);
-            }
-            while (true) {
-                long started = System.nanoTime();
-                delayed.accept(attempt(audit, log, Duration.ofNanos(started - begin)));
-                // Slow rounds, such as scans of a table without an index, must not keep the database busy.
-                long took = Duration.ofNanos(System.nanoTime() - started).toMillis();
-                Thread.sleep(Math.max(interval.toMillis(), Math.min(took, MAX_EXTENDED_PAUSE.toMillis())));
-            }
-        } catch (InterruptedException e) {
-            Thread.currentThread().interrupt();
+    /** Runs a round, and returns the pause before the next. */
+    Duration run() throws InterruptedException {
+        // A sample establishes that the connector reads this database.
+        if (healthSample.get().databases().isEmpty()) {
+            return Duration.ofMillis(100);
         }
+        long started = System.nanoTime();
+        delayed = attempt(Duration.ofNanos(started - begin));
+        // Slow rounds, such as scans of a table without an index, must not keep the database busy.
+        long took = Math.min(System.nanoTime() - started, MAX_EXTENDED_PAUSE.toNanos());
+        return Duration.ofNanos(Math.max(interval.toNanos(), took));
+    }
+
+    /** Whether the outbox must keep its rows until a later round. */
+    boolean delays(String label, TableName outbox) {
+        return database.name().equals(label) && delayed.test(outbox);
+    }
+
+    Optional<String> obstacle() {
+        return log.obstacle();
     }
 
     /** Closing the monitor interrupts a round, which is no failure. */
@@ -83,7 +95,7 @@ record AuditLoop(
     }
 
     /** Returns the outboxes whose retention must wait. Shards share their routing, so the configuration of any shard will do. */
-    private Predicate<TableName> attempt(Audit audit, AuditLog log, Duration uptime) throws InterruptedException {
+    private Predicate<TableName> attempt(Duration uptime) throws InterruptedException {
         Predicate<TableName> outboxes = ALL;
         try {
             boolean connectAnswers = true;
@@ -96,7 +108,7 @@ record AuditLoop(
                         .flatMap(status -> cluster.deployed(shard));
                 if (pipeline.isPresent()) {
                     outboxes = pipeline.get()::isOutbox;
-                    boolean ran = round(audit, shard, pipeline.get(), cluster);
+                    boolean ran = round(shard, pipeline.get(), cluster);
                     log.succeeded();
                     return ran ? NONE : outboxes;
                 }
@@ -121,7 +133,7 @@ record AuditLoop(
     }
 
     /** Returns whether the round could run. */
-    private boolean round(Audit audit, ExpectedSlot shard, Pipeline pipeline, ConnectTarget cluster)
+    private boolean round(ExpectedSlot shard, Pipeline pipeline, ConnectTarget cluster)
             throws SQLException, InterruptedException {
         AddressCheck.refuse(new AddressCheck(database.address())
                 .ofKafka(OutboxTables.of(Optional.of(pipeline)), List.of(shard.slot()), cluster.kafka()));

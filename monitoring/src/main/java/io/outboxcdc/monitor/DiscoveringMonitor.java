@@ -2,7 +2,7 @@ package io.outboxcdc.monitor;
 
 import io.outboxcdc.monitor.config.Configuration;
 import io.outboxcdc.monitor.discovery.SlotDiscovery;
-import io.outboxcdc.service.Daemons;
+import io.outboxcdc.service.Job;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -11,9 +11,6 @@ import java.net.URI;
 import java.util.List;
 import java.util.Optional;
 import java.util.TreeSet;
-import java.util.concurrent.Executors;
-import java.util.concurrent.ScheduledExecutorService;
-import java.util.concurrent.TimeUnit;
 
 /**
  * Runs a monitor whose connectors are discovered. When they change, it restarts the monitor on the same port, because the monitor's
@@ -23,10 +20,10 @@ public final class DiscoveringMonitor implements AutoCloseable {
 
     private static final Logger LOG = LoggerFactory.getLogger(DiscoveringMonitor.class);
 
-    private final ScheduledExecutorService timer =
-            Executors.newSingleThreadScheduledExecutor(Daemons.named("slot-monitor-discovery"));
     private final SlotDiscovery discovery;
     private final URI url;
+    private final Job search;
+    private boolean closed;
     private Configuration configuration;
     private Optional<SlotMonitor> monitor;
 
@@ -36,6 +33,10 @@ public final class DiscoveringMonitor implements AutoCloseable {
         SlotMonitor first = SlotMonitor.start(configuration, Optional.of(discovery), List.of());
         this.monitor = Optional.of(first);
         this.url = first.url();
+        this.search = Job.every("slot-monitor-discovery", configuration.sampleInterval(), () -> {
+            discovery.searchAgain();
+            restartIfOutdated();
+        });
     }
 
     /** Starts as {@link SlotMonitor#start} does, with the saved bindings and those that a first search finds. */
@@ -49,10 +50,7 @@ public final class DiscoveringMonitor implements AutoCloseable {
             state.allBindings().forEach(discovery::restore);
         });
         discovery.searchNow();
-        DiscoveringMonitor running = new DiscoveringMonitor(discovery);
-        long millis = given.sampleInterval().toMillis();
-        var _ = running.timer.scheduleWithFixedDelay(running::search, millis, millis, TimeUnit.MILLISECONDS);
-        return running;
+        return new DiscoveringMonitor(discovery);
     }
 
     /** The URL of the status page. */
@@ -60,18 +58,8 @@ public final class DiscoveringMonitor implements AutoCloseable {
         return url;
     }
 
-    private void search() {
-        try {
-            discovery.searchAgain();
-            restartIfOutdated();
-        } catch (IOException | RuntimeException e) {
-            // A scheduled task that throws is never run again.
-            LOG.error("Failed to follow a change of the connectors. Retrying.", e);
-        }
-    }
-
     private synchronized void restartIfOutdated() throws IOException {
-        if (timer.isShutdown() || (monitor.isPresent() && !discovery.outdates(configuration))) {
+        if (closed || (monitor.isPresent() && !discovery.outdates(configuration))) {
             return;
         }
         stopMonitor();
@@ -85,7 +73,8 @@ public final class DiscoveringMonitor implements AutoCloseable {
 
     @Override
     public synchronized void close() {
-        timer.shutdown();
+        closed = true;
+        search.close();
         stopMonitor();
     }
 

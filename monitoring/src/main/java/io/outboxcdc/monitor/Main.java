@@ -11,6 +11,7 @@ import io.outboxcdc.service.ConfigurationFile;
 import io.outboxcdc.service.Endpoint;
 import io.outboxcdc.service.Launcher;
 import io.outboxcdc.service.Program;
+import io.outboxcdc.service.Values;
 import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.ExitCode;
@@ -18,6 +19,7 @@ import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Option;
 
 import java.io.IOException;
+import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Optional;
 
@@ -63,6 +65,22 @@ public final class Main implements Program {
     @Override
     public List<Endpoint> endpoints() {
         return List.of(Endpoint.values());
+    }
+
+    @Override
+    public boolean takesSeveralFiles() {
+        return true;
+    }
+
+    /** A monitor has one page and one state, so those of its first service apply. */
+    @Override
+    public Optional<String> merge(String key, String first, String second) {
+        return switch (key) {
+            case "databases", "connect.clusters" ->
+                Optional.of(String.join(",", new LinkedHashSet<>(Values.names(first + "," + second))));
+            case "state.file", "http.token", "http.port" -> Optional.of(first.isEmpty() ? second : first);
+            default -> Optional.empty();
+        };
     }
 
     @Override

@@ -12,7 +12,7 @@ import io.outboxcdc.pipeline.model.ExpectedSlot;
 import io.outboxcdc.pipeline.operation.ProgressLog;
 import io.outboxcdc.pipeline.postgres.DatabaseAddress;
 import io.outboxcdc.pipeline.postgres.slot.ComparisonResult;
-import io.outboxcdc.service.Daemons;
+import io.outboxcdc.service.Job;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -26,8 +26,6 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.concurrent.ConcurrentHashMap;
-import java.util.concurrent.ExecutorService;
-import java.util.concurrent.Executors;
 
 /** Compares rows and records in the background after a publication has changed. Only the sampling thread calls it, except to close it. */
 final class PublicationComparisons implements AutoCloseable {
@@ -41,7 +39,7 @@ final class PublicationComparisons implements AutoCloseable {
     private record Finished(ComparisonResult result, Instant repeatAt) {}
 
     private final Configuration configuration;
-    private final ExecutorService executor = Executors.newCachedThreadPool(Daemons.named("slot-monitor-comparison"));
+    private final Map<String, Job> jobs = new ConcurrentHashMap<>();
     private final Map<ExpectedSlot, Finished> finished = new ConcurrentHashMap<>();
 
     /** By slot key, when the next comparison may start. */
@@ -69,7 +67,7 @@ final class PublicationComparisons implements AutoCloseable {
 
     @Override
     public void close() {
-        executor.shutdownNow();
+        jobs.values().forEach(Job::close);
     }
 
     private void startIfDue(DatabaseAddress database, SlotStatus status) {
@@ -77,7 +75,7 @@ final class PublicationComparisons implements AutoCloseable {
         Optional<Long> since = status.observation().comparisonDue();
         Optional<ConnectTarget> cluster = configuration.clusterWithKafka(slot);
         boolean waits = Instant.now().isBefore(notBefore.getOrDefault(slot.key(), Instant.MIN));
-        if (since.isEmpty() || cluster.isEmpty() || waits || executor.isShutdown()) {
+        if (since.isEmpty() || cluster.isEmpty() || waits) {
             return;
         }
         notBefore.put(slot.key(), Instant.MAX);
@@ -87,24 +85,20 @@ final class PublicationComparisons implements AutoCloseable {
                 slot.slot(),
                 cluster.get().kafka(),
                 new ProgressLog(new PrintWriter(Writer.nullWriter())));
-        executor.execute(() -> run(slot, comparison, since.get()));
+        jobs.put(slot.key(), Job.once("slot-monitor-comparison", () -> run(slot, comparison, since.get())));
     }
 
-    private void run(ExpectedSlot slot, PublicationComparison comparison, long since) {
+    private void run(ExpectedSlot slot, PublicationComparison comparison, long since) throws InterruptedException {
         Instant started = Instant.now();
-        try {
-            ComparisonResult result = comparison.since(since);
-            Instant now = Instant.now();
-            Duration pause = SHORTEST_PAUSE.plus(Duration.between(started, now).multipliedBy(PAUSE_PER_DURATION));
-            if (result instanceof ComparisonResult.Complete complete) {
-                LOG.info("The publication of slot {} was changed, and no event was skipped.", comparison.slot());
-                record(comparison, complete);
-                pause = Duration.ZERO;
-            }
-            finished.put(slot, new Finished(result, now.plus(pause)));
-        } catch (InterruptedException e) {
-            Thread.currentThread().interrupt();
+        ComparisonResult result = comparison.since(since);
+        Instant now = Instant.now();
+        Duration pause = SHORTEST_PAUSE.plus(Duration.between(started, now).multipliedBy(PAUSE_PER_DURATION));
+        if (result instanceof ComparisonResult.Complete complete) {
+            LOG.info("The publication of slot {} was changed, and no event was skipped.", comparison.slot());
+            record(comparison, complete);
+            pause = Duration.ZERO;
         }
+        finished.put(slot, new Finished(result, now.plus(pause)));
     }
 
     private static void record(PublicationComparison comparison, ComparisonResult.Complete result) {

@@ -30,8 +30,10 @@ import io.outboxcdc.monitor.serve.Trends;
 import io.outboxcdc.monitor.serve.View;
 import io.outboxcdc.monitor.upkeep.UpkeepSchedule;
 import io.outboxcdc.pipeline.connect.reader.ConnectTarget;
-import io.outboxcdc.service.Daemons;
+import io.outboxcdc.pipeline.postgres.slot.Presence;
+import io.outboxcdc.service.Job;
 import io.outboxcdc.service.ReadOnlyServer;
+import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -43,10 +45,6 @@ import java.time.Instant;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
-import java.util.concurrent.ScheduledExecutorService;
-import java.util.concurrent.ScheduledThreadPoolExecutor;
-import java.util.concurrent.ThreadPoolExecutor.DiscardPolicy;
-import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.stream.Collectors;
 
@@ -81,13 +79,14 @@ public final class SlotMonitor implements AutoCloseable {
     private volatile View view = View.NONE;
     private final Inspection site;
     private final ReadOnlyServer server;
-    private final ScheduledExecutorService loop;
+    private final List<Presence> presences = new ArrayList<>();
+    private volatile @Nullable Job sampling;
     private final AtomicBoolean told = new AtomicBoolean();
     private Instant savedAt = Instant.EPOCH;
     private List<Bindings> savedBindings = List.of();
     private List<Incident> incidents = List.of();
     private long samples;
-    private long begun;
+    private long nextSample = System.nanoTime();
 
     private SlotMonitor(Configuration configuration, Optional<SlotDiscovery> discovery, List<Receiver> more)
             throws IOException {
@@ -121,6 +120,7 @@ public final class SlotMonitor implements AutoCloseable {
         this.comparisons = new PublicationComparisons(configuration);
         this.upkeep = new UpkeepSchedule(configuration, audits::delaysRetention);
         this.unresolved = new UnresolvedWatch(configuration.databases(), configuration.clusters());
+        sources.yieldToOtherMonitors();
         this.stateFile = new StateFile(configuration.stateFile());
         this.site = new Inspection(
                 configuration,
@@ -134,27 +134,13 @@ public final class SlotMonitor implements AutoCloseable {
                 configuration.httpAddress(), configuration.httpPort(), MonitorLinks.hostOfPage(alerts.runbook()), site);
         Links links = MonitorLinks.of(
                 alerts.runbook(), configuration.httpAddress(), server.url().getPort());
-        this.loop = new ScheduledThreadPoolExecutor(
-                1,
-                Daemons.named("slot-monitor"),
-                // An alert that is sent during shutdown is covered by the final save.
-                new DiscardPolicy());
         this.notifier = new Notifier(alerts, more, links, clock, this::onAlertSent);
     }
 
+    /** Saves the state, so that a restart does not repeat the notification. During shutdown, the final save does. */
     private void onAlertSent() {
         told.set(true);
-        loop.execute(this::saveIfAlertSent);
-    }
-
-    /**
-     * Saves the state if an alert was sent. It is also called before each sample, because samples that overrun their interval
-     * would starve a queued save.
-     */
-    private void saveIfAlertSent() {
-        if (told.getAndSet(false)) {
-            save(clock.instant());
-        }
+        Optional.ofNullable(sampling).ifPresent(Job::wake);
     }
 
     /**
@@ -172,11 +158,16 @@ public final class SlotMonitor implements AutoCloseable {
         new StateFile(configuration.stateFile()).requireFolder();
         SlotMonitor monitor = new SlotMonitor(configuration, discovery, more);
         monitor.restore();
+        for (DatabaseTarget database : configuration.databases()) {
+            Duration hungAfter = LONGEST_SAMPLE.plus(configuration.sampleInterval());
+            monitor.presences.add(
+                    new MonitorPresence(database, () -> monitor.view.healthSample(), monitor.guards, hungAfter)
+                            .start());
+        }
         monitor.upkeep.start();
         monitor.audits.start();
         monitor.recoveries.start();
-        var _ = monitor.loop.scheduleAtFixedRate(
-                monitor::tick, 0, configuration.sampleInterval().toMillis(), TimeUnit.MILLISECONDS);
+        monitor.sampling = Job.paced("slot-monitor", monitor::tick);
         return monitor;
     }
 
@@ -192,18 +183,11 @@ public final class SlotMonitor implements AutoCloseable {
         site.close();
         audits.close();
         recoveries.close();
-        comparisons.close();
         upkeep.close();
-        loop.shutdown();
-        try {
-            if (!loop.awaitTermination(10, TimeUnit.SECONDS)) {
-                loop.shutdownNow();
-            }
-        } catch (InterruptedException e) {
-            Thread.currentThread().interrupt();
-            loop.shutdownNow();
-        }
+        Optional.ofNullable(sampling).ifPresent(job -> job.finish(Duration.ofSeconds(10)));
+        comparisons.close();
         guards.close();
+        presences.forEach(Presence::close);
         notifier.close();
         if (samples > 0) {
             save(clock.instant());
@@ -228,20 +212,21 @@ public final class SlotMonitor implements AutoCloseable {
         });
     }
 
-    private void tick() {
+    /** Samples at a fixed rate, and skips those that a slow one has overrun. Returns the time until the next. */
+    private Duration tick() {
+        if (told.getAndSet(false)) {
+            save(clock.instant());
+        }
         long begin = System.nanoTime();
-        // Skip the missed samples that the scheduler runs at once after a slow one. They would show nothing new.
-        if (samples > 0 && (begin - begun) * 2 < configuration.sampleInterval().toNanos()) {
-            return;
+        if (begin - nextSample >= 0) {
+            nextSample = begin + configuration.sampleInterval().toNanos();
+            try {
+                sample();
+            } catch (RuntimeException | Error e) {
+                LOG.error("A sample failed.", e);
+            }
         }
-        begun = begin;
-        try {
-            saveIfAlertSent();
-            sample();
-        } catch (RuntimeException | Error e) {
-            // A scheduled task that throws is never run again, so the monitor would stop silently.
-            LOG.error("A sample failed.", e);
-        }
+        return Duration.ofNanos(nextSample - System.nanoTime());
     }
 
     private void sample() {

@@ -2,6 +2,7 @@ package io.outboxcdc.service;
 
 import java.io.IOException;
 import java.nio.file.Path;
+import java.util.ArrayList;
 import java.util.Collection;
 import java.util.Collections;
 import java.util.HashMap;
@@ -9,6 +10,7 @@ import java.util.HashSet;
 import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import java.util.Set;
 import java.util.TreeMap;
 import java.util.regex.Matcher;
@@ -68,6 +70,29 @@ public final class ConfigurationFile {
         ConfigurationFile file = new ConfigurationFile(name, raw, environment);
         raw.forEach((key, value) -> file.entries.put(key, file.resolve(key, value.strip(), environment)));
         return file;
+    }
+
+    interface Merge {
+        Optional<String> of(String key, String first, String second);
+    }
+
+    /** The entries and the errors of both files. */
+    ConfigurationFile plus(ConfigurationFile other, Merge merge) {
+        Map<String, String> both = new HashMap<>(other.raw);
+        both.putAll(raw);
+        List<String> conflicts = new ArrayList<>();
+        other.entries.forEach((key, second) -> {
+            String first = entries.getOrDefault(key, second);
+            if (!first.equals(second)) {
+                merge.of(key, first, second).ifPresentOrElse(value -> both.put(key, value), () -> conflicts.add(key));
+            }
+        });
+        ConfigurationFile sum = of(name + ", " + other.name, both, environment);
+        sum.problems.addAll(problems);
+        sum.problems.addAll(other.problems);
+        conflicts.forEach(key -> sum.problems.add(Excerpt.of(key) + " has another value in " + other.name
+                + "; give its database or cluster a label of its own, or keep one value"));
+        return sum;
     }
 
     /** All entries, sorted by key. */

@@ -10,28 +10,29 @@ import java.nio.file.Path;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
-import java.util.Optional;
+import java.util.stream.Stream;
 
 /**
- * The configuration file and the addresses that a command line selects.
+ * The configuration files and the addresses that a command line selects.
  *
  * @param environment with each address flag stored in the variable that overrides the file
  */
-record ConfigurationSource(Optional<Path> file, Map<String, String> environment) {
+record ConfigurationSource(List<Path> files, Map<String, String> environment) {
 
     /** The system property with which an image's launcher names the file to read if the arguments name none. */
     private static final String DEFAULT_FILE = "outbox.default.configuration";
 
-    static void declare(CommandSpec command, List<Endpoint> endpoints) {
+    static void declare(CommandSpec command, Program program) {
+        boolean several = program.takesSeveralFiles();
         command.addPositional(PositionalParamSpec.builder()
-                .index("0")
-                .arity("0..1")
+                .index(several ? "0..*" : "0")
+                .arity(several ? "0..*" : "0..1")
                 .required(false)
-                .type(String.class)
+                .type(String[].class)
                 .paramLabel("CONFIGURATION-FILE")
-                .description("A properties file.")
+                .description(several ? "A properties file, or one for each service." : "A properties file.")
                 .build());
-        for (Endpoint endpoint : endpoints) {
+        for (Endpoint endpoint : program.endpoints()) {
             command.addOption(OptionSpec.builder(endpoint.flag())
                     .type(String.class)
                     .paramLabel("VALUE")
@@ -53,33 +54,39 @@ record ConfigurationSource(Optional<Path> file, Map<String, String> environment)
                 merged.put(endpoint.ownVariable(), value);
             }
         }
-        Optional<Path> file = selectFile(parsed);
-        if (file.isEmpty() && Endpoint.JDBC_URL.value(merged).isEmpty()) {
+        List<Path> files = selectFiles(parsed);
+        if (files.isEmpty() && Endpoint.JDBC_URL.value(merged).isEmpty()) {
             throw new IllegalArgumentException(
                     "Specify a configuration file, or a database with --jdbc-url or JDBC_URL.");
         }
-        return new ConfigurationSource(file, merged);
+        return new ConfigurationSource(files, merged);
     }
 
-    ConfigurationFile read() throws ConfigurationException {
-        return file.isPresent()
-                ? ConfigurationFile.read(file.get(), environment)
-                : ConfigurationFile.of("from flags and environment", Map.of(), environment);
+    ConfigurationFile read(Program program) throws ConfigurationException {
+        if (files.isEmpty()) {
+            return ConfigurationFile.of("from flags and environment", Map.of(), environment);
+        }
+        ConfigurationFile all = ConfigurationFile.read(files.getFirst(), environment);
+        for (Path file : files.subList(1, files.size())) {
+            all = all.plus(ConfigurationFile.read(file, environment), program::merge);
+        }
+        return all;
     }
 
-    private static Optional<Path> selectFile(ParseResult parsed) {
-        String given = parsed.matchedPositionalValue(0, "");
-        if (given.contains("://") || PostgresUrl.hasPassword(given)) {
+    private static List<Path> selectFiles(ParseResult parsed) {
+        List<String> given = List.of(parsed.matchedPositionalValue(0, new String[0]));
+        if (given.stream().anyMatch(name -> name.contains("://") || PostgresUrl.hasPassword(name))) {
             throw new IllegalArgumentException("A URL must follow an option such as --jdbc-url.");
         }
-        if (!given.isEmpty()) {
-            return Optional.of(Path.of(given));
+        if (!String.join("", given).isEmpty()) {
+            return given.stream().map(Path::of).distinct().toList();
         }
         // Only the flag excuses a missing default file. With a variable, a forgotten mount would go unnoticed.
         boolean required = !parsed.hasMatchedOption(Endpoint.JDBC_URL.flag());
-        return Optional.of(System.getProperty(DEFAULT_FILE, ""))
+        return Stream.of(System.getProperty(DEFAULT_FILE, ""))
                 .filter(name -> !name.isEmpty())
                 .map(Path::of)
-                .filter(path -> required || !Files.notExists(path));
+                .filter(path -> required || !Files.notExists(path))
+                .toList();
     }
 }

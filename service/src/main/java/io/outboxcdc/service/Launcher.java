@@ -30,7 +30,7 @@ public final class Launcher {
                 .width(120)
                 .abbreviateSynopsis(true)
                 .optionListHeading("These options override the file, or replace it:%n");
-        ConfigurationSource.declare(spec, program.endpoints());
+        ConfigurationSource.declare(spec, program);
         return new CommandLine(spec)
                 .setExpandAtFiles(false)
                 .setOverwrittenOptionsAllowed(true)
@@ -61,7 +61,7 @@ public final class Launcher {
             throw new ParameterException(command, e.getMessage());
         }
         try {
-            return program.run(source.read());
+            return program.run(source.read(program));
         } catch (ConfigurationException | IOException | SQLException e) {
             command.getErr().println(e.getMessage());
         } catch (InterruptedException | RuntimeException | Error e) {

@@ -6,10 +6,9 @@ import io.outboxcdc.health.verdict.StatusObserver;
 import io.outboxcdc.operations.recovery.SlotConnector;
 import io.outboxcdc.operations.recovery.SlotConnector.ChangeGuard;
 import io.outboxcdc.pipeline.binding.Access;
-import io.outboxcdc.pipeline.binding.Certainty;
-import io.outboxcdc.pipeline.binding.Certainty.Permission;
 import io.outboxcdc.pipeline.binding.PipelineChoice;
 import io.outboxcdc.pipeline.binding.PipelineFinder;
+import io.outboxcdc.pipeline.binding.Standing;
 import io.outboxcdc.pipeline.connect.WorkerAnswer.Demand;
 import org.jspecify.annotations.Nullable;
 import picocli.CommandLine;
@@ -23,7 +22,7 @@ import java.util.Set;
 import java.util.function.Supplier;
 import java.util.stream.Stream;
 
-/** A connector in its Connect cluster. {@link Certainty} decides whether the command may use it. */
+/** A connector in its Connect cluster. {@link Standing} decides whether the command may use it. */
 public final class ConnectorArgument extends ConnectArgument {
     /** A slow source must not be taken for an unavailable one. */
     public static final Duration EVIDENCE_TIMEOUT = Duration.ofSeconds(15);
@@ -66,7 +65,7 @@ public final class ConnectorArgument extends ConnectArgument {
 
     /** What the worker must say before the connector's offset is changed. */
     public Demand demand() {
-        return choice().demand(access);
+        return choice().demand();
     }
 
     public SlotConnector slotReader() {
@@ -94,8 +93,7 @@ public final class ConnectorArgument extends ConnectArgument {
         if (permitted == null) {
             Supplier<PipelineChoice> finder = finder(EVIDENCE_TIMEOUT);
             PipelineChoice found = finder.get();
-            if (found.certainty() == Certainty.CONNECT_UNREAD
-                    && found.certainty().permits(access) == Permission.NO) {
+            if (found.standing() == Standing.GUESSED && access != Access.READ) {
                 // A change waits out a rebalance, so its choice does too.
                 client().connectors();
                 found = finder.get();
@@ -106,11 +104,11 @@ public final class ConnectorArgument extends ConnectArgument {
     }
 
     private PipelineChoice require(PipelineChoice choice) {
-        Permission permission = choice.certainty().permits(access);
-        if (permission == Permission.WARN) {
-            running().getErr().println("warning: assuming connector " + choice.name() + ". " + choice.doubt());
-        } else if (permission != Permission.YES) {
+        if (!choice.standing().permits(access)) {
             throw new CommandFailure(choice.doubt());
+        }
+        if (choice.standing() == Standing.DOUBTFUL) {
+            running().getErr().println("warning: assuming connector " + choice.name() + ". " + choice.doubt());
         }
         return choice;
     }

@@ -47,8 +47,7 @@ record WorkerVeto(ConnectorArgument connect, DatabaseAddress database) {
     }
 
     private Optional<ServerIdentity> ownServer() {
-        String seconds = Long.toString(EVIDENCE_TIMEOUT.toSeconds());
-        try (Connection connection = database.connect(Map.of("loginTimeout", seconds, "socketTimeout", seconds))) {
+        try (Connection connection = database.connect(EVIDENCE_TIMEOUT)) {
             return Optional.of(ServerIdentity.read(connection));
         } catch (SQLException e) {
             // A connector is often stopped because its database is down.

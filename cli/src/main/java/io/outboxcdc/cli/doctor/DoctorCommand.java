@@ -10,6 +10,7 @@ import io.outboxcdc.cli.console.UsageError;
 import io.outboxcdc.health.verdict.StatusObserver;
 import io.outboxcdc.operations.deploy.DeploymentRequest;
 import io.outboxcdc.operations.deploy.Probe;
+import io.outboxcdc.operations.doctor.DiskProtection;
 import io.outboxcdc.operations.doctor.DoctorReport;
 import io.outboxcdc.operations.doctor.ReceiveBuffer;
 import io.outboxcdc.operations.doctor.TransactionSupport;
@@ -130,6 +131,9 @@ public final class DoctorCommand extends PipelineCommand {
                 .distinct()
                 .toList()));
         findings.addAll(target.applyAccepted(DoctorReport.unusedSlots(target, reports)));
+        target.database()
+                .ifPresent(address -> reports.forEach(
+                        report -> findings.addAll(target.applyAccepted(DiskProtection.check(address, report)))));
         // Speed matters only for a pipeline that works, and an unavailable Kafka must not cost another timeout.
         if (target.kafka().isPresent() && findings.stream().noneMatch(Problem::blocksDeployment)) {
             ReceiveBuffer.check(target.kafka().get()).ifPresent(findings::add);

@@ -38,7 +38,7 @@ import java.util.Set;
         name = "status",
         description = {
             "Shows whether the pipeline is healthy: connector, slot, lag, rate, dead letters and parked messages.",
-            "Read-only. Needs the monitor's privileges, but no running monitor."
+            "Read-only. Needs the monitor's privileges, and answers sooner while a monitor runs."
         },
         footer = {"Example:", "  outboxctl status --watch"},
         exitCodeListHeading = "Exit codes:%n",
@@ -134,7 +134,7 @@ public final class StatusCommand extends PipelineCommand {
                                 "Waiting up to " + Words.duration(limit)
                                         + " for the slot to advance, which it does when the worker stores an offset (offset.flush.interval.ms) ...");
             }
-            Optional<StatusObserver.Status> status = observer.sample(limit);
+            Optional<StatusObserver.Status> status = observer.sample(limit, wait == null);
             if (!watch) {
                 AddressCheck.refuse(observer.misdirections().stream().findFirst());
             }

@@ -69,7 +69,7 @@ public record PublicationComparison(
 
     /** Records a complete comparison, which lets retention resume and saves other programs the work. */
     public void record(ComparisonResult.Complete result) throws SQLException {
-        try (Connection connection = database.connect(Map.of("socketTimeout", "30", "prepareThreshold", "0"))) {
+        try (Connection connection = database.connect(Duration.ofSeconds(30))) {
             for (TableName outbox : OutboxTables.of(Optional.of(pipeline)).routed(connection)) {
                 new ComparisonMark(connection, slot).writeCompared(outbox, result.before());
             }

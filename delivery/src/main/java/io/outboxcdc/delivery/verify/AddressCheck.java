@@ -22,7 +22,7 @@ import java.util.Optional;
 public record AddressCheck(DatabaseAddress database) {
 
     public Optional<Misdirection> ofKafka(OutboxTables outbox, List<String> slots, Map<?, ?> client) {
-        try (Connection connection = connect()) {
+        try (Connection connection = database.connect(PipelineIdentity.TIMEOUT)) {
             List<TableName> tables =
                     outbox.named().isEmpty() ? outbox.routed(connection) : MappedTable.ids(outbox.selected(connection));
             return PipelineIdentity.ofKafka(connection, slots, tables, client);
@@ -36,7 +36,7 @@ public record AddressCheck(DatabaseAddress database) {
             return Optional.empty();
         }
         // The database comes first, because a worker's login would wait for the same outage.
-        try (Connection connection = connect()) {
+        try (Connection connection = database.connect(PipelineIdentity.TIMEOUT)) {
             WorkerAnswer answer = WorkerAnswer.ask(cluster.client(PipelineIdentity.TIMEOUT), name, settings);
             return PipelineIdentity.ofConnector(cluster.url(), answer, ServerIdentity.read(connection));
         } catch (SQLException e) {
@@ -49,11 +49,5 @@ public record AddressCheck(DatabaseAddress database) {
         if (found.isPresent()) {
             throw new OperationException(found.get().message());
         }
-    }
-
-    private Connection connect() throws SQLException {
-        String seconds = Long.toString(PipelineIdentity.TIMEOUT.toSeconds());
-        // A pooler would keep server-side prepared statements.
-        return database.connect(Map.of("socketTimeout", seconds, "prepareThreshold", "0"));
     }
 }

@@ -96,7 +96,9 @@ record ServerReading(Connection connection, DatabaseTarget target, Replies repli
             Optional<SlotRegistration> found =
                     SlotRegistrations.read(connection, source.table(expected), expected.slot());
             if (found.isPresent()) {
-                slots.put(expected.slot(), found.get().with(ServiceReport.read(connection, expected.slot())));
+                slots.put(
+                        expected.slot(),
+                        found.get().with(ServiceReport.read(connection, source.table(expected), expected.slot())));
             }
         }
         return slots;

@@ -8,6 +8,7 @@ import io.outboxcdc.pipeline.model.ExpectedSlot;
 import io.outboxcdc.pipeline.model.ExpectedSlot.Kind;
 import io.outboxcdc.pipeline.model.Pipeline;
 import io.outboxcdc.pipeline.model.Shard;
+import io.outboxcdc.pipeline.postgres.AdvisoryLock;
 import io.outboxcdc.pipeline.postgres.catalog.CatalogTable;
 import io.outboxcdc.pipeline.postgres.slot.SlotRegistration;
 import io.outboxcdc.sql.TableName;
@@ -69,8 +70,25 @@ record SlotSelection(Sources sources, Evaluator evaluator, IdentityWatch identit
         Set<String> taken = new HashSet<>();
         Map<String, List<ExpectedSlot>> slots = new LinkedHashMap<>();
         read.forEach((name, server) -> slots.put(name, expected(sources.target(name), server, taken)));
+        if (sources.yields() && slots.values().stream().flatMap(List::stream).anyMatch(ExpectedSlot::servesOutbox)) {
+            read.forEach((name, server) -> takeMonitored(name, server, taken));
+        }
         slots.forEach((name, list) -> addDiscovered(sources.target(name), requireNonNull(read.get(name)), taken, list));
         return slots;
+    }
+
+    /** Takes the other slots that have a monitor. That one knows their connectors, and so their remedies. */
+    private void takeMonitored(String database, ServerFacts server, Set<String> taken) {
+        Map<AdvisoryLock, String> others = new HashMap<>();
+        server.allSlots().keySet().forEach(slot -> others.put(AdvisoryLock.monitor(slot), id(server, slot)));
+        others.values().removeAll(taken);
+        if (!others.isEmpty()) {
+            sources.database(database)
+                    .heldLocks(List.copyOf(others.keySet()))
+                    .value()
+                    .orElse(List.of())
+                    .forEach(lock -> taken.add(others.get(lock)));
+        }
     }
 
     /** The slots that must exist. */

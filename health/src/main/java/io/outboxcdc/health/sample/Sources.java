@@ -31,6 +31,7 @@ public final class Sources implements AutoCloseable {
     private final Map<String, PostgresReader> databases = new LinkedHashMap<>();
     private final Map<String, ClusterSource> clusters = new LinkedHashMap<>();
     private final ExecutorService threads = Executors.newCachedThreadPool(Daemons.named("slot-monitor-reader"));
+    private boolean yields;
 
     public Sources(List<DatabaseTarget> databases, List<ConnectTarget> clusters) {
         this(databases, clusters, ConnectReader.TIMEOUT);
@@ -76,6 +77,15 @@ public final class Sources implements AutoCloseable {
     /** Makes the next sample use this failure, so that it does not wait for the same timeout again. */
     public void reportFailure(String cluster, String reason) {
         cluster(cluster).reportFailure(reason);
+    }
+
+    /** From now on, samples omit the slots that were only found on the server, while another monitor watches them as its own. */
+    public void yieldToOtherMonitors() {
+        yields = true;
+    }
+
+    boolean yields() {
+        return yields;
     }
 
     public PostgresReader database(String name) {

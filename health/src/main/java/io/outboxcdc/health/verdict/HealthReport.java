@@ -12,6 +12,7 @@ import io.outboxcdc.pipeline.postgres.table.AuditFacts;
 import io.outboxcdc.pipeline.postgres.table.SupportingTables;
 
 import java.util.ArrayList;
+import java.util.Comparator;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
@@ -36,7 +37,14 @@ public record HealthReport(Map<String, List<Stage>> pipelines, List<AlertConditi
             Stage database =
                     database(slot.expected().database(), slot.observation().server(), alerts);
             if (!slot.expected().servesOutbox()) {
-                pipelines.put(key, source(database, slot));
+                boolean foreign = isForeign(healthSample, slot);
+                pipelines.put(
+                        key,
+                        source(database, slot).stream()
+                                .map(stage -> foreign && stage.health() == Health.FAILING && !stage.equals(database)
+                                        ? new Stage(stage.name(), Health.DEGRADED, stage.detail(), stage.brief())
+                                        : stage)
+                                .toList());
                 continue;
             }
             Backlog backlog = Objects.requireNonNull(backlogs.get(key));
@@ -67,7 +75,31 @@ public record HealthReport(Map<String, List<Stage>> pipelines, List<AlertConditi
                 pipelines.put(database.name(), stages);
             }
         }
-        return new HealthReport(pipelines, alerts);
+        return new HealthReport(
+                pipelines,
+                alerts.stream()
+                        .map(alert -> isAboutForeignSlot(healthSample, alert)
+                                ? new AlertCondition(alert.name(), Health.DEGRADED, alert.summary(), alert.labels())
+                                : alert)
+                        .sorted(Comparator.comparing(AlertCondition::health).reversed())
+                        .toList());
+    }
+
+    /** Beside our pipelines, another team's slot can only degrade the verdict. If it fills the disk, the database fails. */
+    private static boolean isForeign(HealthSample healthSample, SlotStatus slot) {
+        return slot.expected().isDiscovered()
+                && healthSample.slots().stream()
+                        .anyMatch(each -> each.expected().servesOutbox());
+    }
+
+    private static boolean isAboutForeignSlot(HealthSample healthSample, AlertCondition alert) {
+        String database = alert.labels().getOrDefault("database", "");
+        return alert.health() == Health.FAILING
+                && !alert.harmsServerOf(database)
+                && healthSample
+                        .slot(database, alert.labels().get("slot"))
+                        .filter(slot -> isForeign(healthSample, slot))
+                        .isPresent();
     }
 
     /** The health of one shard: of the stages before Kafka. */

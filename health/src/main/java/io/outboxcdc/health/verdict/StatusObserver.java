@@ -25,8 +25,12 @@ import io.outboxcdc.pipeline.postgres.DatabaseAddress;
 import io.outboxcdc.pipeline.postgres.slot.ComparisonResult;
 import io.outboxcdc.pipeline.postgres.slot.InactiveSlot;
 import io.outboxcdc.pipeline.postgres.slot.InactiveSlots;
+import io.outboxcdc.pipeline.postgres.slot.MonitorReport;
+import io.outboxcdc.pipeline.postgres.slot.Presence;
 import io.outboxcdc.pipeline.postgres.table.SupportingTables;
 
+import java.sql.Connection;
+import java.sql.SQLException;
 import java.time.Clock;
 import java.time.Duration;
 import java.time.Instant;
@@ -37,7 +41,6 @@ import java.util.List;
 import java.util.Map;
 import java.util.Objects;
 import java.util.Optional;
-import java.util.OptionalLong;
 import java.util.Set;
 import java.util.stream.Stream;
 
@@ -85,6 +88,7 @@ public final class StatusObserver implements AutoCloseable {
 
     private final Instant started = Instant.now();
     private final KafkaHistory kafka = new KafkaHistory();
+    private final Map<String, List<Presence.Instance<MonitorReport>>> monitors = new HashMap<>();
     private final DatabaseAddress address;
     private final Sources sources;
     private final Sampler sampler;
@@ -112,7 +116,11 @@ public final class StatusObserver implements AutoCloseable {
                 address.password(),
                 slots,
                 Optional.empty(),
-                OptionalLong.empty(),
+                readMonitors(slots).values().stream()
+                        .flatMap(List::stream)
+                        .flatMap(monitor -> monitor.report().map(MonitorReport::volumeBytes).stream())
+                        .mapToLong(Long::longValue)
+                        .min(),
                 Optional.empty(),
                 List.of());
         sources = new Sources(
@@ -128,6 +136,20 @@ public final class StatusObserver implements AutoCloseable {
         counts = new UnresolvedCounts(database, slot -> slot.equals(slots.get(0)) ? request.kafka() : Map.of());
     }
 
+    private Map<String, List<Presence.Instance<MonitorReport>>> readMonitors(List<ExpectedSlot> slots) {
+        monitors.clear();
+        try (Connection connection = address.connect(DatabaseAddress.BRIEF)) {
+            for (ExpectedSlot slot : slots) {
+                monitors.put(
+                        slot.slot(), Presence.read(connection, MonitorReport.MONITOR, slot.tableId(), slot.slot()));
+            }
+            monitors.values().removeIf(List::isEmpty);
+        } catch (SQLException e) {
+            // The database's stage reports this failure.
+        }
+        return monitors;
+    }
+
     /** The time in which the slots sampled so far either catch up or count as stalled. */
     public Duration defaultWait() {
         return Collections.min(List.of(defaultWait, LONGEST_WAIT));
@@ -138,10 +160,29 @@ public final class StatusObserver implements AutoCloseable {
         return misdirections;
     }
 
-    /** Takes a sample, and returns a status if one is due. Slots have {@code wait} from the start to catch up, except in an outage. */
-    public Optional<Status> sample(Duration wait) {
+    /** Takes a sample, and returns a status if one is due. Slots have {@code wait} from the start to catch up, except in an outage.
+     * If it {@code trustsMonitor}, fresh verdicts of a monitor end the wait. */
+    public Optional<Status> sample(Duration wait, boolean trustsMonitor) {
         sources.database(StatusRequest.DATABASE).expireTableStatistics();
-        HealthSample healthSample = sampler.sample();
+        HealthSample sampled = sampler.sample();
+        if (trustsMonitor && !monitors.isEmpty()) {
+            readMonitors(sampled.slots().stream().map(SlotStatus::expected).toList());
+        }
+        List<SlotStatus> adopted = sampled.slots().stream()
+                .flatMap(slot ->
+                        StoredVerdicts.adopt(
+                                slot, monitors.getOrDefault(slot.expected().slot(), List.of()))
+                                .stream())
+                .toList();
+        boolean settled = trustsMonitor && adopted.size() == sampled.slots().size();
+        HealthSample healthSample = new HealthSample(
+                sampled.time(),
+                sampled.duration(),
+                sampled.databases(),
+                settled ? adopted : sampled.slots(),
+                sampled.clusters(),
+                sampled.unwatched(),
+                sampled.misdirections());
         misdirections = healthSample.misdirections();
         kafka.take(healthSample);
         defaultWait = SHORTEST_WAIT.plus(healthSample.slots().stream()
@@ -152,13 +193,14 @@ public final class StatusObserver implements AutoCloseable {
         first.server().value().ifPresent(server -> counts.refresh(server.publications()));
         Optional<InsertCount> inserts = first.outbox().flatMap(OutboxFacts::inserts);
         // The first sample may not know all tables yet.
-        if (++samples <= 2) {
+        boolean atOnce = settled && !wait.isZero();
+        if (++samples <= (atOnce ? 1 : 2)) {
             baseline = inserts;
         }
         boolean outage = isOutage(first);
         boolean decided = healthSample.slots().stream().allMatch(StatusObserver::isDecided)
                 || healthSample.time().isAfter(started.plus(wait));
-        if (!outage && (samples < SAMPLES_PER_STATUS || failures > 0 || !decided)) {
+        if (!outage && (samples < (atOnce ? 2 : SAMPLES_PER_STATUS) || failures > 0 || !decided)) {
             return Optional.empty();
         }
         samples = 0;

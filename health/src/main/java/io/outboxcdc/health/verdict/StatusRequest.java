@@ -57,7 +57,7 @@ public record StatusRequest(
         boolean oneShard = Shard.of(connector).isPartial();
         List<String> slots = List.of(name);
         String outbox = table.orElse(DEFAULT);
-        try (Connection connection = database.connect(Map.of("loginTimeout", "3", "socketTimeout", "3"))) {
+        try (Connection connection = database.connect(DatabaseAddress.BRIEF)) {
             if (!oneShard) {
                 slots = new ShardReader(connection)
                         .slots(List.of(slot.orElse(Shard.of(name).base())));

@@ -3,6 +3,7 @@ package io.outboxcdc.health.verdict;
 import io.outboxcdc.pipeline.Problem;
 import io.outboxcdc.pipeline.binding.ConnectorSearch;
 import io.outboxcdc.pipeline.model.SlotNames;
+import io.outboxcdc.pipeline.postgres.DatabaseAddress;
 import io.outboxcdc.pipeline.postgres.Sql;
 import io.outboxcdc.pipeline.postgres.SqlErrors;
 import io.outboxcdc.pipeline.postgres.catalog.CatalogReader;
@@ -14,7 +15,6 @@ import io.outboxcdc.sql.TableName;
 import java.sql.Connection;
 import java.sql.SQLException;
 import java.util.List;
-import java.util.Map;
 import java.util.stream.Stream;
 
 /** Kafka Connect is unavailable, and the database does not show which slot and publication the connector reads. */
@@ -36,7 +36,7 @@ public final class UnidentifiedPipeline extends RuntimeException {
     static void requireEvidence(StatusRequest request, String connectFailure) {
         Stage database;
         List<Problem> warnings = List.of();
-        try (Connection connection = request.database().connect(Map.of("loginTimeout", "3", "socketTimeout", "3"))) {
+        try (Connection connection = request.database().connect(DatabaseAddress.BRIEF)) {
             if (hasEvidence(connection, request)) {
                 return;
             }

@@ -1,11 +1,9 @@
 package io.outboxcdc.it.guides;
 
 import io.outboxcdc.it.fixture.DocumentedBlocks;
-import io.outboxcdc.it.fixture.LoggedProcess;
 import io.outboxcdc.it.fixture.OutboxRow;
 import io.outboxcdc.it.fixture.OutboxTable;
 import io.outboxcdc.it.fixture.RequiresProgram;
-import io.outboxcdc.it.fixture.ReservedPorts;
 import io.outboxcdc.it.fixture.SecuredPipeline;
 import io.outboxcdc.it.fixture.ServerCertificate;
 import io.outboxcdc.it.fixture.TestHome;
@@ -118,7 +116,7 @@ class ReadmeToProductionIT extends SharedServers {
                 page.next("database.password"),
                 page.next("deploy"),
                 page.next("curl"),
-                page.next("./slot-monitor").replace(" >> monitor.log 2>&1", ""),
+                page.next("./slot-monitor").replace(" 2>> monitor.log", ""),
                 page.next("doctor"));
         page.assertFinished();
         return steps;
@@ -158,7 +156,6 @@ class ReadmeToProductionIT extends SharedServers {
         Terminal second = new Terminal(terminal);
         second.replace("/shop ", "/billing ");
         second.replace("shop_app", "billing_app");
-        second.replace("--wal-volume", "--port " + ReservedPorts.next() + " --wal-volume");
         String ownDatabase = file.replace("\"shop\"", "\"billing\"");
         assertNothingIsReplacedWithoutAnotherName(second, steps, ownDatabase);
 
@@ -170,11 +167,11 @@ class ReadmeToProductionIT extends SharedServers {
         quietly(second, steps.post);
         UUID event = login("billing", "billing_app", "app").insert(OutboxRow.of("invoice"));
         topics.await("billing.event.invoice", event, SOON);
-        try (LoggedProcess ownMonitor = second.service(asBilling(steps.monitor))) {
-            ownMonitor.awaitOutput("billing: STREAMING");
-            ownMonitor.awaitUntil(() -> billing.number("SELECT count(*) FROM outbox_audit_mark") > 0);
-            assertThat(quietly(second, steps.doctor)).contains("billing", CLEAN);
-        }
+        assertThat(second.type(steps.doctor)).contains("[DISK_UNPROTECTED]");
+        restartMonitor(steps.monitor.replace(" --port", " private/billing-monitor.properties --port"));
+        monitor.awaitOutput("billing: STREAMING");
+        monitor.awaitUntil(() -> billing.number("SELECT count(*) FROM outbox_audit_mark") > 0);
+        assertThat(quietly(second, steps.doctor)).contains("billing", CLEAN);
         assertThat(alerts()).isEmpty();
     }
 
@@ -196,8 +193,7 @@ class ReadmeToProductionIT extends SharedServers {
     private static String asBilling(String text) {
         return text.replace("--name outbox", "--name billing")
                 .replace("name\": \"outbox\"", "name\": \"billing\"")
-                .replace("/database.password", "/billing.password")
-                .replace("outbox-monitor", "billing-monitor");
+                .replace("/database.password", "/billing.password");
     }
 
     private void assertTheServicesShareNothing() throws Exception {

@@ -2,11 +2,13 @@ package io.outboxcdc.monitor.config;
 
 import io.outboxcdc.service.ConfigurationFile;
 import io.outboxcdc.service.HttpUrl;
+import io.outboxcdc.service.PostgresUrl;
 import io.outboxcdc.service.Values;
 import org.jspecify.annotations.Nullable;
 import picocli.CommandLine;
 
 import java.util.List;
+import java.util.Map;
 import java.util.function.Consumer;
 
 /** The flags that override an option of the file. */
@@ -82,12 +84,26 @@ public final class OptionFlags {
 
     private static void setVolume(ConfigurationFile file, String size) {
         List<String> databases = Values.names(file.entries().getOrDefault(Option.DATABASES.key(), ""));
-        if (databases.size() > 1) {
-            file.problem("%s is ambiguous with %d databases; set %s for each in the file instead"
+        if (databases.stream()
+                        .map(database -> servers(file, database))
+                        .distinct()
+                        .count()
+                > 1) {
+            file.problem("%s is ambiguous with %d databases on several servers; set %s for each in the file instead"
                     .formatted(WAL_VOLUME, databases.size(), Option.DATABASE_WAL_VOLUME.key()));
             return;
         }
-        String database = databases.isEmpty() ? ConnectionDefaults.NAME : databases.get(0);
-        file.override(Option.DATABASE_WAL_VOLUME.key(database), size);
+        for (String database : databases.isEmpty() ? List.of(ConnectionDefaults.NAME) : databases) {
+            file.override(Option.DATABASE_WAL_VOLUME.key(database), size);
+        }
+    }
+
+    private static List<String> servers(ConfigurationFile file, String database) {
+        try {
+            return PostgresUrl.parse(file.entries().getOrDefault(Option.DATABASE_URL.key(database), ""), Map.of())
+                    .servers();
+        } catch (IllegalArgumentException reportedElsewhere) {
+            return List.of(database);
+        }
     }
 }

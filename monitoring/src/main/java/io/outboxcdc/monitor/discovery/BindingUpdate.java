@@ -1,7 +1,6 @@
 package io.outboxcdc.monitor.discovery;
 
 import io.outboxcdc.pipeline.binding.Access;
-import io.outboxcdc.pipeline.binding.Certainty;
 import io.outboxcdc.pipeline.binding.Claim;
 import io.outboxcdc.pipeline.binding.ConnectorSearch;
 import io.outboxcdc.pipeline.binding.ServerEvidence;
@@ -30,6 +29,7 @@ record BindingUpdate(
         Bindings before,
         Set<String> named,
         Map<String, ConnectorFacts> deployed,
+        ConnectorSearch search,
         ServerEvidence server,
         List<Claim> claims) {
 
@@ -51,7 +51,8 @@ record BindingUpdate(
                         .collect(Collectors.toMap(
                                 Claim::name, claim -> claim.connector().pipeline())),
                 watched.stream()
-                        .filter(claim -> claim.standing() == Standing.PROVISIONAL && !claim.hasOffset())
+                        .filter(claim -> claim.standing() != Standing.OURS
+                                && !claim.candidate().hasOffset())
                         .map(Claim::name)
                         .collect(Collectors.toSet()),
                 notices(bindings.isEmpty()));
@@ -62,9 +63,11 @@ record BindingUpdate(
         Set<String> slots = after.watched().stream().map(Binding::slot).collect(Collectors.toSet());
         return after.watched().stream().noneMatch(Binding::deleted)
                 && claims.stream()
-                        .allMatch(claim -> claim.standing() == Standing.CONFIRMED
+                        .allMatch(claim -> claim.standing() == Standing.OURS
                                 ? after.of(claim.name()).isPresent()
-                                : claim.standing() == Standing.FOREIGN && !slots.contains(claim.slot()));
+                                : claim.standing() == Standing.FOREIGN
+                                        && !slots.contains(claim.slot())
+                                        && !mayReturn(claim));
     }
 
     /** A new connector that has yet to create its slot is left for later, because a missing slot would page. */
@@ -74,11 +77,17 @@ record BindingUpdate(
                 && (server.expects(claim.slot())
                         || claim.pipeline().equals(ConnectorSearch.DEFAULT)
                         || before.of(claim.name()).isPresent()
-                        || (hasSlotName && (claim.hasOffset() || isNamed(claim))));
+                        || (hasSlotName && (isNamed(claim) || search.hasOffset(claim))));
     }
 
+    /** An unchecked connector is watched, so that an outage at the start hides no fault. The worker is asked before each action. */
     private static boolean mayAct(Claim claim) {
-        return Certainty.of(claim).permits(Access.UNATTENDED) == Certainty.Permission.YES;
+        return claim.standing().permits(Access.CHANGE);
+    }
+
+    /** After a failover, a connector's address can come to mean this server. */
+    private boolean mayReturn(Claim claim) {
+        return claim.readsElsewhere() && server.expects(claim.slot());
     }
 
     private Binding binding(Claim claim, Connection connection) throws SQLException {
@@ -90,7 +99,7 @@ record BindingUpdate(
                         .or(() -> before.of(claim.name()).map(Binding::table))
                         .orElse("");
         // A name binds only while it is given, so that correcting a wrong one takes effect.
-        boolean confirmed = claim.standing() == Standing.CONFIRMED
+        boolean confirmed = claim.standing() == Standing.OURS
                 && (!isNamed(claim) || before.bound(deployed).contains(claim.name()));
         return new Binding(
                 claim.name(),
@@ -116,8 +125,7 @@ record BindingUpdate(
         for (Claim claim : claims) {
             if (mayAct(claim)) {
                 doubted.remove(claim.name());
-            } else if (claim.standing() == Standing.OFFSET_MISMATCH
-                    || (claim.standing() == Standing.FOREIGN && claim.hasOffset())) {
+            } else if (claim.readsElsewhere()) {
                 doubted.add(claim.name());
             }
         }
@@ -126,14 +134,12 @@ record BindingUpdate(
 
     private List<Notice> notices(boolean nothingWatched) {
         return claims.stream()
-                .filter(claim -> switch (claim.standing()) {
-                    case OFFSET_MISMATCH, AMBIGUOUS -> true;
-                    case FOREIGN ->
-                        isNamed(claim) || (nothingWatched && claim.name().equals(ConnectorSearch.DEFAULT));
-                    case CONFIRMED, PROVISIONAL, NAMES_ABSENT -> false;
-                })
-                .map(claim ->
-                        new Notice(claim.name(), claim.pipeline(), claim.slot(), claim.describe(), isNamed(claim)))
+                .filter(claim -> claim.standing() == Standing.FOREIGN
+                        ? isNamed(claim)
+                                || (nothingWatched
+                                        && (claim.name().equals(ConnectorSearch.DEFAULT) || mayReturn(claim)))
+                        : !mayAct(claim) && claim.isPossible())
+                .map(claim -> new Notice(claim.name(), claim.pipeline(), claim.slot(), claim.doubt(), isNamed(claim)))
                 .toList();
     }
 

@@ -1,9 +1,8 @@
 package io.outboxcdc.monitor.discovery;
 
 import io.outboxcdc.health.read.DatabaseTarget;
+import io.outboxcdc.pipeline.binding.BindingRule;
 import io.outboxcdc.pipeline.binding.ConnectorSearch;
-import io.outboxcdc.pipeline.binding.ConnectorSearch.Purpose;
-import io.outboxcdc.pipeline.binding.PriorKnowledge;
 import io.outboxcdc.pipeline.connect.reader.ConnectTarget;
 import io.outboxcdc.pipeline.connect.reader.ConnectorFacts;
 import io.outboxcdc.pipeline.model.ExpectedSlot;
@@ -63,7 +62,7 @@ final class DatabaseDiscovery {
         connectorInFile.ifPresent(named::add);
         variable.ifPresent(named::add);
         this.slots = new DiscoveredSlots(defaultSlot, namesConnector, cluster.name());
-        this.connectorSearch = new ConnectorSearch(Purpose.MONITOR, database.address(), cluster, TIMEOUT);
+        this.connectorSearch = new ConnectorSearch(database.address(), cluster, TIMEOUT);
         this.discovered =
                 Discovered.remembered(Bindings.initial(database.address().url().toString(), List.of()));
     }
@@ -150,9 +149,10 @@ final class DatabaseDiscovery {
             return;
         }
         try (Connection connection = connectorSearch.openDatabase()) {
-            PriorKnowledge prior = new PriorKnowledge(named, before.bound(deployed), before.doubted());
-            ConnectorSearch.Result result = connectorSearch.run(connection, deployed, this::isEligible, prior);
-            BindingUpdate update = new BindingUpdate(before, named, deployed, result.server(), result.claims());
+            BindingRule rule = new BindingRule(named, before.bound(deployed), before.doubted());
+            ConnectorSearch.Result result = connectorSearch.run(connection, deployed, this::isEligible, rule);
+            BindingUpdate update =
+                    new BindingUpdate(before, named, deployed, connectorSearch, result.server(), result.claims());
             discovered = update.apply(connection);
             pace.searched(candidates, update.isConclusive(bindings()));
         } catch (SQLException e) {

@@ -6,28 +6,26 @@ import io.outboxcdc.monitor.alert.AlertEngine;
 import io.outboxcdc.monitor.config.Configuration;
 import io.outboxcdc.pipeline.model.ExpectedSlot;
 import io.outboxcdc.pipeline.postgres.DatabaseAddress;
-import io.outboxcdc.service.Daemons;
 
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
-import java.util.TreeMap;
-import java.util.concurrent.ExecutorService;
-import java.util.concurrent.Executors;
+import java.util.concurrent.ConcurrentSkipListMap;
 import java.util.stream.Collectors;
 
 /**
  * Guards the disk against each outbox slot whose database has a recovery login. The checks have threads of their own, because a
- * recovery's thread waits for Kafka just when they matter. Only the sampling thread calls this.
+ * recovery's thread waits for Kafka just when they matter. Only the sampling thread calls {@link #after}.
  */
 public final class DiskGuards implements AutoCloseable {
 
     private final Map<String, DatabaseAddress> logins;
-    private final Map<String, GuardedSlot> slots = new TreeMap<>();
-    private final ExecutorService threads = Executors.newCachedThreadPool(Daemons.named("slot-monitor-disk-guard"));
+    private final Map<String, GuardedSlot> slots = new ConcurrentSkipListMap<>();
+    private final Set<String> withLogin;
 
     public DiskGuards(Configuration configuration) {
         this.logins = configuration.actions().drop() ? configuration.recoveries() : Map.of();
+        this.withLogin = configuration.recoveries().keySet();
     }
 
     /** Starts a check of each slot whose last check has ended. */
@@ -39,9 +37,9 @@ public final class DiskGuards implements AutoCloseable {
         for (SlotStatus status : sample.slots()) {
             ExpectedSlot slot = status.expected();
             DatabaseAddress login = logins.get(slot.database());
-            if (login != null && slot.servesOutbox() && !threads.isShutdown()) {
+            if (login != null && slot.servesOutbox()) {
                 slots.computeIfAbsent(slot.key(), key -> new GuardedSlot(login, slot))
-                        .start(sample, status, threads);
+                        .start(sample, status);
             }
         }
     }
@@ -53,6 +51,17 @@ public final class DiskGuards implements AutoCloseable {
                         .filter(each -> each.slot().database().equals(database))
                         .allMatch(GuardedSlot::protectsDisk))
                 .collect(Collectors.toSet());
+    }
+
+    /** Why the slot would not be dropped to save the disk; empty text if no obstacle is known. */
+    public String whyUnguarded(ExpectedSlot slot) {
+        if (!logins.containsKey(slot.database())) {
+            return withLogin.contains(slot.database())
+                    ? "action.drop is off"
+                    : "it has no recovery login (database." + slot.database() + ".recovery.user)";
+        }
+        GuardedSlot guarded = slots.get(slot.key());
+        return guarded == null ? "" : guarded.obstacle();
     }
 
     /** Sentences for the status page. */
@@ -68,6 +77,6 @@ public final class DiskGuards implements AutoCloseable {
     /** Does not wait. Each step of a drop can be interrupted. */
     @Override
     public void close() {
-        threads.shutdownNow();
+        slots.values().forEach(GuardedSlot::close);
     }
 }

@@ -13,13 +13,13 @@ import io.outboxcdc.pipeline.model.ExpectedSlot;
 import io.outboxcdc.pipeline.model.Pipeline;
 import io.outboxcdc.pipeline.postgres.DatabaseAddress;
 import io.outboxcdc.pipeline.postgres.SqlErrors;
+import io.outboxcdc.service.Job;
+import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 import java.sql.SQLException;
 import java.util.Optional;
-import java.util.concurrent.Executor;
-import java.util.concurrent.Semaphore;
 
 /** Runs one slot's {@link DiskGuard}, one check at a time, and words its result. Thread-safe. */
 final class GuardedSlot {
@@ -28,7 +28,7 @@ final class GuardedSlot {
 
     private final ExpectedSlot slot;
     private final DiskGuard guard;
-    private final Semaphore idle = new Semaphore(1);
+    private volatile @Nullable Job check;
     private volatile Status status = Status.READY;
     private volatile boolean hasWalLimit;
 
@@ -41,18 +41,23 @@ final class GuardedSlot {
         return slot;
     }
 
-    void start(HealthSample sample, SlotStatus sampled, Executor threads) {
-        Optional<ServerFacts> primary = sampled.observation().server().value().filter(server -> !server.inRecovery());
-        if (primary.isPresent() && idle.tryAcquire()) {
-            hasWalLimit = primary.get().settings().maxSlotWalKeepBytes().isPresent();
-            threads.execute(() -> {
-                try {
-                    check(sampled.observation().connectorFacts(), WalPressures.of(sample, sampled, primary.get()));
-                } finally {
-                    idle.release();
-                }
-            });
+    void start(HealthSample sample, SlotStatus sampled) {
+        ServerFacts server = sampled.observation().server().value().orElse(null);
+        Job last = check;
+        if (server != null && !server.inRecovery() && (last == null || !last.isRunning())) {
+            hasWalLimit = server.settings().maxSlotWalKeepBytes().isPresent();
+            check = Job.once(
+                    "slot-monitor-disk-guard",
+                    () -> check(sampled.observation().connectorFacts(), WalPressures.of(sample, sampled, server)));
         }
+    }
+
+    void close() {
+        Optional.ofNullable(check).ifPresent(Job::close);
+    }
+
+    String obstacle() {
+        return status.reason();
     }
 
     boolean protectsDisk() {
@@ -77,7 +82,7 @@ final class GuardedSlot {
                 : outcome();
     }
 
-    private void check(Optional<ConnectorFacts> connector, WalPressure pressure) {
+    private void check(Optional<ConnectorFacts> connector, WalPressure pressure) throws InterruptedException {
         State ifFailed = pressure.isHigh() ? State.KEPT : State.UNABLE;
         try {
             if (connector.isPresent()) {
@@ -89,12 +94,13 @@ final class GuardedSlot {
             report(new Status(ifFailed, "its check failed: " + SqlErrors.firstLine(e)));
         } catch (RuntimeException e) {
             report(new Status(ifFailed, "its check failed: " + e));
-        } catch (InterruptedException e) {
-            Thread.currentThread().interrupt();
         }
     }
 
     private void report(Status found) {
+        if (found.state() != State.DROPPED && Thread.currentThread().isInterrupted()) {
+            return;
+        }
         boolean changed = found.state() != status.state();
         status = found;
         if (found.state() == State.DROPPED) {

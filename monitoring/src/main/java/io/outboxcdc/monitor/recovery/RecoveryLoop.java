@@ -24,12 +24,15 @@ import io.outboxcdc.pipeline.model.ExpectedSlot;
 import io.outboxcdc.pipeline.model.Shard;
 import io.outboxcdc.pipeline.operation.ProgressLog;
 import io.outboxcdc.pipeline.postgres.DatabaseAddress;
+import io.outboxcdc.pipeline.postgres.slot.SlotRegistration;
+import io.outboxcdc.service.Job;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 import java.io.PrintWriter;
 import java.io.Writer;
 import java.time.Duration;
+import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
@@ -39,7 +42,7 @@ import java.util.Set;
 import java.util.concurrent.ConcurrentSkipListMap;
 import java.util.function.Supplier;
 
-/** Runs the checks of {@code slot recover --watch} for one pipeline. Other threads may only call {@link #obstacles} and {@link #stop}. */
+/** Runs the checks of {@code slot recover --watch} for one pipeline. Other threads may only call {@link #obstacles}. */
 final class RecoveryLoop {
 
     private static final Logger LOG = LoggerFactory.getLogger("slot-monitor.recovery");
@@ -49,6 +52,9 @@ final class RecoveryLoop {
 
     /** On a first start, the monitor is usually up before its connector, which is no reason to warn. */
     private static final Duration STARTUP = Duration.ofMinutes(10);
+
+    /** While the samples show that all is well, only one check in this many runs, because each logs in. */
+    private static final int QUIET_EVERY = 120;
 
     private static final Duration MAX_WRITE_PAUSE = Duration.ofSeconds(10);
 
@@ -67,8 +73,10 @@ final class RecoveryLoop {
     private final long started = System.nanoTime();
     private boolean starting = true;
 
-    /** A library can swallow an interrupt. */
-    private volatile boolean stopped;
+    /** The latest state of each connector. */
+    private final Map<String, State> states = new HashMap<>();
+
+    private int skipsLeft;
 
     RecoveryLoop(
             Configuration configuration,
@@ -87,25 +95,12 @@ final class RecoveryLoop {
         this.healthSample = healthSample;
     }
 
-    void run() {
-        try (RecoveryService service = service()) {
-            // Otherwise a Connect outage at the start would look as if the service had gone.
-            shards.forEach(shard ->
-                    service.announce(address, shard.connector().orElseThrow().name(), shard.slot()));
-            while (!stopped) {
-                // The monitor records a lost slot before a recovery replaces it.
-                if (!healthSample.get().databases().isEmpty()) {
-                    check(service);
-                }
-                Thread.sleep(interval.toMillis());
-            }
-        } catch (InterruptedException e) {
-            Thread.currentThread().interrupt();
-        }
-    }
-
-    void stop() {
-        stopped = true;
+    Job start() {
+        RecoveryService service = service();
+        // Otherwise a Connect outage at the start would look as if the service had gone.
+        shards.forEach(shard ->
+                service.announce(address, shard.connector().orElseThrow().name(), shard.slot()));
+        return Job.every("slot-monitor-recovery-" + pipeline, interval, () -> check(service), service::close);
     }
 
     List<String> obstacles() {
@@ -113,15 +108,37 @@ final class RecoveryLoop {
     }
 
     private void check(RecoveryService service) throws InterruptedException {
-        try {
-            starting = starting && System.nanoTime() - started < STARTUP.toNanos() && awaitsConnector();
-            if (!starting) {
-                service.checkAll();
-            }
-        } catch (RuntimeException | Error e) {
-            // Otherwise the thread would end, and the monitor would run on without its recovery.
-            LOG.error("A check of connector {} failed.", pipeline, e);
+        // The monitor records a lost slot before a recovery replaces it.
+        if (healthSample.get().databases().isEmpty()) {
+            return;
         }
+        starting = starting && System.nanoTime() - started < STARTUP.toNanos() && awaitsConnector();
+        boolean delivers = shards.stream().allMatch(this::delivers);
+        if (!starting && (!delivers || --skipsLeft < 0)) {
+            skipsLeft = 0;
+            service.checkAll();
+            if (delivers && Set.copyOf(states.values()).equals(Set.of(State.STREAMING))) {
+                skipsLeft = QUIET_EVERY;
+            }
+        }
+    }
+
+    /** Whether the latest sample shows a running task on an intact slot, with no replay pending. */
+    private boolean delivers(ExpectedSlot shard) {
+        SlotStatus slot =
+                healthSample.get().slot(shard.database(), shard.slot()).orElse(null);
+        if (slot == null || !slot.finding().state().flows()) {
+            return false;
+        }
+        Observation seen = slot.observation();
+        return seen.isSlotActive()
+                && seen.reported().isRunning()
+                && seen.recovery().isEmpty()
+                && seen.server()
+                        .value()
+                        .map(server -> server.registered().get(shard.slot()))
+                        .filter(SlotRegistration::replayPending)
+                        .isEmpty();
     }
 
     /** Whether every slot is intact, and its connector is not yet deployed or reading. */
@@ -181,7 +198,7 @@ final class RecoveryLoop {
     }
 
     private void report(String connector, Update update) {
-        if (stopped) {
+        if (Thread.currentThread().isInterrupted()) {
             return;
         }
         String message = shown(update.message());
@@ -191,6 +208,8 @@ final class RecoveryLoop {
             LOG.warn("Connector {}: {} {}", connector, update.state(), message);
         }
         // A report about one shard ends the one about the whole pipeline, such as that Connect is unavailable.
+        states.remove(pipeline);
+        states.put(connector, update.state());
         obstacles.remove(pipeline);
         obstacles.remove(connector);
         if (update.state() == State.WAITING || update.state() == State.RETRYING) {

@@ -6,7 +6,7 @@ import io.outboxcdc.monitor.config.Configuration;
 import io.outboxcdc.pipeline.model.ExpectedSlot;
 import io.outboxcdc.pipeline.model.ExpectedSlot.ConnectorRef;
 import io.outboxcdc.pipeline.model.Shard;
-import io.outboxcdc.service.Daemons;
+import io.outboxcdc.service.Job;
 
 import java.util.ArrayList;
 import java.util.List;
@@ -22,7 +22,7 @@ public final class RecoverySchedule implements AutoCloseable {
 
     private final Set<String> databasesWithLogin;
     private final List<RecoveryLoop> loops = new ArrayList<>();
-    private final List<Thread> threads = new ArrayList<>();
+    private final List<Job> jobs = new ArrayList<>();
 
     /** @param named whether the user has named a slot's connector. Any other must be confirmed before each change */
     public RecoverySchedule(
@@ -32,12 +32,9 @@ public final class RecoverySchedule implements AutoCloseable {
             if (!hasLogin(database.name())) {
                 continue;
             }
-            pipelines(configuration, database).forEach((name, shards) -> {
-                RecoveryLoop loop =
-                        new RecoveryLoop(configuration, shards, shards.stream().allMatch(named), healthSample);
-                loops.add(loop);
-                threads.add(Daemons.named("slot-monitor-recovery-" + name).newThread(loop::run));
-            });
+            pipelines(configuration, database)
+                    .forEach((_, shards) -> loops.add(new RecoveryLoop(
+                            configuration, shards, shards.stream().allMatch(named), healthSample)));
         }
     }
 
@@ -55,7 +52,7 @@ public final class RecoverySchedule implements AutoCloseable {
     }
 
     public void start() {
-        threads.forEach(Thread::start);
+        loops.forEach(loop -> jobs.add(loop.start()));
     }
 
     public boolean hasLogin(String database) {
@@ -70,7 +67,6 @@ public final class RecoverySchedule implements AutoCloseable {
     /** Does not wait. An interrupted recovery is recorded in the database, and the next service continues it. */
     @Override
     public void close() {
-        loops.forEach(RecoveryLoop::stop);
-        threads.forEach(Thread::interrupt);
+        jobs.forEach(Job::close);
     }
 }

@@ -9,7 +9,7 @@ import io.outboxcdc.monitor.config.Configuration.UpkeepTarget;
 import io.outboxcdc.pipeline.Problem;
 import io.outboxcdc.pipeline.postgres.Sql;
 import io.outboxcdc.pipeline.postgres.table.RetentionCheck;
-import io.outboxcdc.service.Daemons;
+import io.outboxcdc.service.Job;
 import io.outboxcdc.sql.TableName;
 import io.outboxcdc.sql.internal.task.store.Home;
 import org.postgresql.ds.PGSimpleDataSource;
@@ -18,13 +18,11 @@ import org.slf4j.LoggerFactory;
 
 import java.sql.Connection;
 import java.sql.SQLException;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.concurrent.ConcurrentHashMap;
-import java.util.concurrent.Executors;
-import java.util.concurrent.ScheduledExecutorService;
-import java.util.concurrent.TimeUnit;
 import java.util.function.BiPredicate;
 
 import static io.outboxcdc.sql.internal.task.store.SupportingTable.ownerSql;
@@ -51,7 +49,7 @@ public final class UpkeepSchedule implements AutoCloseable {
     private final LetterCheck letters;
     private final BiPredicate<String, TableName> keepsRows;
     private final Map<String, MaintenanceCounts> counts = new ConcurrentHashMap<>();
-    private final ScheduledExecutorService threads;
+    private final List<Job> jobs = new ArrayList<>();
 
     /**
      * Schedules nothing until {@link #start} is called.
@@ -63,15 +61,11 @@ public final class UpkeepSchedule implements AutoCloseable {
         this.targets = configuration.upkeeps();
         targets.forEach(target -> counts.put(target.database(), MaintenanceCounts.NONE));
         this.letters = new LetterCheck(configuration);
-        this.threads = Executors.newScheduledThreadPool(targets.size(), Daemons.named(APPLICATION_NAME));
     }
 
     /** Runs the first rounds at once. */
     public void start() {
-        for (UpkeepTarget target : targets) {
-            var _ = threads.scheduleWithFixedDelay(
-                    () -> round(target), 0, target.interval().toMillis(), TimeUnit.MILLISECONDS);
-        }
+        targets.forEach(target -> jobs.add(Job.every(APPLICATION_NAME, target.interval(), () -> round(target))));
     }
 
     /** The outcomes of the runs, by database. */
@@ -79,20 +73,13 @@ public final class UpkeepSchedule implements AutoCloseable {
         return Map.copyOf(counts);
     }
 
-    /** Stops the schedule. A running step either commits, or rolls back when the process exits. */
+    /** Stops the schedule. A running step either commits or rolls back. */
     @Override
     public void close() {
-        threads.shutdownNow();
-        try {
-            if (!threads.awaitTermination(CONNECT_SECONDS, TimeUnit.SECONDS)) {
-                LOG.warn("Maintenance is still running; its current step may be rolled back.");
-            }
-        } catch (InterruptedException e) {
-            Thread.currentThread().interrupt();
-        }
+        jobs.forEach(Job::close);
     }
 
-    private void round(UpkeepTarget target) {
+    private void round(UpkeepTarget target) throws InterruptedException {
         try {
             try {
                 outboxes(target);
@@ -101,12 +88,12 @@ public final class UpkeepSchedule implements AutoCloseable {
             }
             counts.computeIfPresent(target.database(), (name, before) -> before.afterDone());
         } catch (SQLException | RuntimeException e) {
-            // Catch everything, because a scheduled task that throws is never run again.
+            if (Thread.interrupted()) {
+                throw new InterruptedException();
+            }
             String why = String.valueOf(e.getMessage());
             LOG.warn("The {} failed: {}", target, why);
             counts.computeIfPresent(target.database(), (name, before) -> before.afterFailed(why));
-        } catch (InterruptedException e) {
-            Thread.currentThread().interrupt();
         }
     }
 

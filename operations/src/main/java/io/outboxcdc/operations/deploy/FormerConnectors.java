@@ -10,9 +10,9 @@ import io.outboxcdc.pipeline.postgres.catalog.ShardReader;
 
 import java.sql.Connection;
 import java.sql.SQLException;
+import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
-import java.util.Map;
 import java.util.Optional;
 
 /** Tells a pipeline's former connectors from its new ones while the number of shards changes. Only the publications show that. */
@@ -28,7 +28,7 @@ public record FormerConnectors(ConnectClient connect, Optional<DatabaseAddress> 
             return List.of();
         }
         List<String> former = new ArrayList<>();
-        try (Connection connection = database.get().connect(Map.of("loginTimeout", "10", "socketTimeout", "10"))) {
+        try (Connection connection = database.get().connect(Duration.ofSeconds(10))) {
             for (String name : names) {
                 Optional<String> publication =
                         connect.config(name).map(Pipeline::of).flatMap(Pipeline::publication);

@@ -5,6 +5,9 @@ import io.outboxcdc.operations.recovery.SlotWatcher.Update;
 import io.outboxcdc.pipeline.connect.ConnectRestException;
 import io.outboxcdc.pipeline.postgres.DatabaseAddress;
 import io.outboxcdc.pipeline.postgres.SqlErrors;
+import io.outboxcdc.pipeline.postgres.slot.Presence;
+import io.outboxcdc.pipeline.postgres.slot.ServiceReport;
+import org.jspecify.annotations.Nullable;
 
 import java.sql.SQLException;
 import java.util.HashMap;
@@ -12,6 +15,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Objects;
 import java.util.Optional;
+import java.util.concurrent.ConcurrentHashMap;
 import java.util.function.BiConsumer;
 import java.util.function.BiFunction;
 import java.util.function.Consumer;
@@ -25,7 +29,9 @@ public final class RecoveryService implements AutoCloseable {
     private final BiConsumer<String, Update> listener;
     private final Map<String, SlotWatcher> watchers = new HashMap<>();
     private final Map<String, Update> reported = new HashMap<>();
-    private final ServicePresence presence = new ServicePresence();
+    private final Map<String, String> slotsByConnector = new HashMap<>();
+    private final Map<String, ServiceReport> reportsBySlot = new ConcurrentHashMap<>();
+    private @Nullable Presence presence;
 
     /** Decides before each check which pipeline the service may change. */
     @FunctionalInterface
@@ -46,9 +52,13 @@ public final class RecoveryService implements AutoCloseable {
         this.listener = listener;
     }
 
-    /** Shows that the service watches a slot, before Connect has answered. */
+    /** Shows that the service watches a slot, before Connect has answered. All its slots are in the same database. */
     public void announce(DatabaseAddress address, String connector, String slot) {
-        presence.announce(address, connector, slot);
+        slotsByConnector.put(connector, slot);
+        reportsBySlot.putIfAbsent(slot, ServiceReport.WATCHING);
+        if (presence == null) {
+            presence = new Presence(address, ServiceReport.RECOVERY, () -> Map.copyOf(reportsBySlot));
+        }
     }
 
     public void checkAll() throws InterruptedException {
@@ -69,7 +79,9 @@ public final class RecoveryService implements AutoCloseable {
 
     @Override
     public void close() {
-        presence.close();
+        if (presence != null) {
+            presence.close();
+        }
     }
 
     /** Lists the connectors for every check, because resharding replaces them. */
@@ -92,7 +104,14 @@ public final class RecoveryService implements AutoCloseable {
     }
 
     private void report(String connector, Update update) {
-        presence.report(connector, update);
+        ServiceReport report = switch (update.state()) {
+            case RECOVERING -> new ServiceReport(ServiceReport.Activity.RECOVERING, "");
+            case WAITING, RETRYING -> new ServiceReport(ServiceReport.Activity.WAITING, update.message());
+            case STREAMING, RECOVERED, INCOMPLETE -> ServiceReport.WATCHING;
+        };
+        // An update about no known connector, such as that Connect is unavailable, concerns every slot.
+        reportsBySlot.replaceAll(
+                (slot, earlier) -> slot.equals(slotsByConnector.getOrDefault(connector, slot)) ? report : earlier);
         if (!update.equals(reported.put(connector, update))) {
             listener.accept(connector, update);
         }

@@ -3,10 +3,9 @@ package io.outboxcdc.operations.recovery;
 import io.outboxcdc.operations.recovery.SlotWatcher.State;
 import io.outboxcdc.operations.recovery.SlotWatcher.Update;
 import io.outboxcdc.pipeline.binding.Access;
-import io.outboxcdc.pipeline.binding.Certainty;
-import io.outboxcdc.pipeline.binding.Certainty.Permission;
 import io.outboxcdc.pipeline.binding.ConnectorSearch;
 import io.outboxcdc.pipeline.binding.PipelineChoice;
+import io.outboxcdc.pipeline.binding.Standing;
 import io.outboxcdc.pipeline.connect.reader.ConnectTarget;
 import io.outboxcdc.pipeline.operation.OperationException;
 
@@ -34,12 +33,10 @@ public final class UnattendedChoice implements RecoveryService.Choice {
             waiting.accept(ConnectorSearch.DEFAULT, new Update(State.RETRYING, "Cannot choose a connector: " + e));
             return Optional.empty();
         }
-        if (choice.certainty().permits(Access.UNATTENDED) != Permission.NO) {
-            return Optional.of(
-                    SlotConnector.of(cluster, choice.name(), choice.demand(Access.UNATTENDED), () -> confirm(choice)));
+        if (choice.standing().permits(Access.UNATTENDED)) {
+            return Optional.of(SlotConnector.of(cluster, choice.name(), choice.demand(), () -> confirm(choice)));
         }
-        boolean outage =
-                choice.certainty() == Certainty.EVIDENCE_UNREAD || choice.certainty() == Certainty.CONNECT_UNREAD;
+        boolean outage = choice.standing() == Standing.UNCHECKED || choice.standing() == Standing.GUESSED;
         waiting.accept(choice.name(), new Update(outage ? State.RETRYING : State.WAITING, choice.doubt()));
         return Optional.empty();
     }
@@ -47,9 +44,9 @@ public final class UnattendedChoice implements RecoveryService.Choice {
     /** A plan can take minutes, and holds only for the connector and the worker's answer that it was made with. */
     private void confirm(PipelineChoice planned) {
         PipelineChoice now = finder.get();
-        if (now.certainty().permits(Access.UNATTENDED) == Permission.NO
+        if (!now.standing().permits(Access.UNATTENDED)
                 || !now.name().equals(planned.name())
-                || now.demand(Access.UNATTENDED).compareTo(planned.demand(Access.UNATTENDED)) > 0) {
+                || now.demand().compareTo(planned.demand()) > 0) {
             throw new OperationException("Connector " + planned.name() + " is no longer confirmed. " + now.doubt());
         }
     }

@@ -79,7 +79,8 @@ public final class SecretFiles {
         for (String kind : Logins.KINDS) {
             Path file = kind.equals("cdc") ? workersFile() : monitorsFile();
             String exported = logins.exported(kind, environment);
-            String password = Files.exists(file) ? read(file).getProperty(KEYS.get(kind), "") : exported;
+            String password =
+                    Files.exists(file) ? read(file).getProperty(labelled(KEYS.getOrDefault(kind, "")), "") : exported;
             if (Files.exists(file)
                     && (password.isEmpty() || !List.of("", password).contains(exported))) {
                 throw new OperationException(file + " has no password for " + names.role(kind)
@@ -95,18 +96,27 @@ public final class SecretFiles {
         create(workersFile(), "password=" + escaped("cdc") + "\n");
         create(
                 monitorsFile(),
-                MONITOR.formatted(
-                        names.name(),
-                        random(),
-                        url(),
-                        names.role("monitor"),
-                        escaped("monitor"),
-                        names.role("maintenance"),
-                        escaped("maintenance"),
-                        names.role("recovery"),
-                        escaped("recovery"),
-                        Endpoint.CONNECT_URL.value(environment).orElse("${env:CONNECT_URL}"),
-                        Endpoint.KAFKA_BOOTSTRAP_SERVERS.value(environment).orElse("${env:KAFKA_BOOTSTRAP_SERVERS}")));
+                labelled(MONITOR)
+                        .formatted(
+                                names.name(),
+                                random(),
+                                url(),
+                                names.role("monitor"),
+                                escaped("monitor"),
+                                names.role("maintenance"),
+                                escaped("maintenance"),
+                                names.role("recovery"),
+                                escaped("recovery"),
+                                Endpoint.CONNECT_URL.value(environment).orElse("${env:CONNECT_URL}"),
+                                Endpoint.KAFKA_BOOTSTRAP_SERVERS
+                                        .value(environment)
+                                        .orElse("${env:KAFKA_BOOTSTRAP_SERVERS}")));
+    }
+
+    /** Each pipeline's database has a label of its own, so that one monitor can take several files. */
+    private String labelled(String text) {
+        String label = names.name().equals(PipelineNames.STANDARD.name()) ? "main" : names.name();
+        return text.replaceAll("(?m)^(databases=|database\\.)main", "$1" + label);
     }
 
     private Properties read(Path file) {
@@ -116,7 +126,7 @@ public final class SecretFiles {
         } catch (IOException | IllegalArgumentException e) {
             throw new OperationException("Cannot read " + file + " (" + e + "). Nothing was changed.", e);
         }
-        if (!url().equals(entries.getProperty("database.main.jdbc.url", url()))) {
+        if (!url().equals(entries.getProperty(labelled("database.main.jdbc.url"), url()))) {
             throw new OperationException(file + " is for another database. Nothing was changed."
                     + " Give a second service its own --name, and another server its own --secrets-dir.");
         }

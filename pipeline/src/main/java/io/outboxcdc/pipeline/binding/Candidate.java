@@ -1,26 +1,23 @@
 package io.outboxcdc.pipeline.binding;
 
-import io.outboxcdc.pipeline.binding.ServerEvidence.Registration;
+import io.outboxcdc.pipeline.binding.ServerEvidence.Slot;
 import io.outboxcdc.pipeline.connect.reader.ConnectorFacts;
-import io.outboxcdc.pipeline.model.Pipeline;
 import io.outboxcdc.pipeline.model.SlotNames;
 import io.outboxcdc.sql.internal.task.ConnectorOffset;
 import io.outboxcdc.sql.internal.task.Lsn;
+import io.outboxcdc.sql.internal.task.ServerIdentity;
 
 import java.util.Locale;
-import java.util.Map;
 import java.util.Optional;
-import java.util.stream.Stream;
 
 /**
- * Compares a connector with a server. Strong evidence fits only this server. Weak evidence fits a restored copy too.
+ * A connector, and what is known of the server that it reads.
  *
+ * @param reads the server that its worker logs in to; empty if the worker was not asked, or cannot tell
  * @param look empty if its offset was not read
  */
-record Candidate(ConnectorFacts connector, Optional<OffsetLook> look, ServerEvidence server) {
-
-    /** How far an offset may be past a slot that is about to confirm it. */
-    private static final long IN_FLIGHT_BYTES = 1024 * 1024;
+public record Candidate(
+        ConnectorFacts connector, ServerEvidence server, Optional<ServerIdentity> reads, Optional<OffsetLook> look) {
 
     /**
      * A stored offset, between two readings of the server.
@@ -28,30 +25,10 @@ record Candidate(ConnectorFacts connector, Optional<OffsetLook> look, ServerEvid
      * @param confirmed the slot's position before the offset was read
      * @param end of the WAL afterwards
      */
-    record OffsetLook(Optional<Lsn> confirmed, Optional<ConnectorOffset> offset, Lsn end) {
+    record OffsetLook(Optional<Lsn> confirmed, Optional<ConnectorOffset> offset, Lsn end) {}
 
-        private Optional<Lsn> position() {
-            return offset.flatMap(ConnectorOffset::farthest);
-        }
-
-        private boolean isBetweenEndAnd(Optional<Lsn> start) {
-            return position()
-                    .filter(stored -> !stored.isAfter(end))
-                    .flatMap(stored -> start.filter(first -> !first.isAfter(stored)))
-                    .isPresent();
-        }
-
-        private boolean equalsSlot() {
-            return confirmed.isPresent()
-                    && offset.stream()
-                            .flatMap(stored -> Stream.of(stored.committed(), stored.processed(), stored.latest()))
-                            .anyMatch(confirmed::equals);
-        }
-
-        private boolean isJustPastSlot() {
-            return isBetweenEndAnd(confirmed)
-                    && position().orElseThrow().minus(confirmed.orElseThrow()) <= IN_FLIGHT_BYTES;
-        }
+    public boolean hasOffset() {
+        return offset().flatMap(ConnectorOffset::farthest).isPresent();
     }
 
     String name() {
@@ -62,31 +39,30 @@ record Candidate(ConnectorFacts connector, Optional<OffsetLook> look, ServerEvid
         return connector.reported().taskRuns();
     }
 
-    boolean slotIsActive() {
-        return server.isRead(slot());
+    /** Whether it could be the slot's current client. */
+    boolean mayBeReading() {
+        return taskRuns() && slotIsActive();
     }
 
-    Claim claim(Standing standing, String reason) {
-        return new Claim(connector, slot(), look.isPresent(), position(), standing, reason);
+    boolean slotIsActive() {
+        return Optional.ofNullable(server.slots().get(slot()))
+                .filter(Slot::active)
+                .isPresent();
     }
 
     /** If a config provider hides the slot's name, the receipt or the connector's name gives it. */
     String slot() {
-        return pipeline()
+        return connector
+                .pipeline()
                 .slot()
-                .or(() -> server.registrations().entrySet().stream()
-                        .filter(row -> row.getValue().connector().equals(Optional.of(name())))
-                        .map(Map.Entry::getKey)
+                .or(() -> server.receipts().keySet().stream()
+                        .filter(this::hasReceiptOf)
                         .findFirst())
                 .or(() -> SlotNames.usualSlot(name()))
                 .orElse(name());
     }
 
     /** The database that it reads in place of this one. */
-    Optional<String> otherDatabase() {
-        return otherDatabase(connector, server.database());
-    }
-
     static Optional<String> otherDatabase(ConnectorFacts connector, String own) {
         return connector
                 .pipeline()
@@ -95,95 +71,84 @@ record Candidate(ConnectorFacts connector, Optional<OffsetLook> look, ServerEvid
                 .filter(database -> !database.equals(own));
     }
 
-    boolean hasOtherSystemId() {
-        return server.systemIdentifier().isPresent()
-                && identifier().isPresent()
-                && !identifier().equals(server.systemIdentifier());
+    /** A connector may read a standby, and so may a command. */
+    Optional<ServerIdentity> otherServer() {
+        return reads.filter(read -> !read.isSameAs(server.identity()) && !read.mayReplicate(server.identity()));
+    }
+
+    /** Whether it has evidence that no restored copy inherits. */
+    boolean isConfirmed() {
+        return hasThisAddress() || reads.filter(server.identity()::isSameAs).isPresent();
     }
 
     boolean hasThisAddress() {
-        return server.addresses().contains(pipeline().server().toLowerCase(Locale.ROOT));
+        return server.addresses().contains(connector.pipeline().server().toLowerCase(Locale.ROOT));
     }
 
-    /** Whether the database has its slot or its publication, which outlives a lost slot. */
-    boolean hasSlotOrPublicationHere() {
+    boolean hasReceipt() {
+        return hasReceiptOf(slot());
+    }
+
+    /** Whether it has delivered from this server, or from the original of which this is a copy. Without a receipt, its offset tells. */
+    boolean hasDelivered() {
+        Optional<String> systemId = offset().flatMap(ConnectorOffset::systemId);
+        return hasReceipt()
+                || (systemId.isPresent() ? systemId.equals(server.systemId()) : mayBeReading() && canResume());
+    }
+
+    boolean hasOtherSystemId() {
+        return offset().flatMap(ConnectorOffset::systemId)
+                .flatMap(its -> server.systemId().filter(own -> !own.equals(its)))
+                .isPresent();
+    }
+
+    /** A publication outlives a lost slot. */
+    boolean hasNamesHere() {
         return server.expects(slot())
-                || pipeline()
+                || connector
+                        .pipeline()
                         .publication()
                         .filter(server.publications()::contains)
                         .isPresent();
     }
 
-    /** Whether {@code outboxctl init} pairs its name with its slot, and that pipeline is installed here. */
-    boolean hasNameFromInit() {
+    /** Whether {@code schema apply} pairs its name with its slot, and that pipeline is installed here. */
+    boolean hasInstalledName() {
         return SlotNames.usualSlot(name()).equals(Optional.of(slot()))
-                && (server.registration(slot()).isPresent()
+                && (server.receipts().containsKey(slot())
                         || server.publications().contains(slot()));
     }
 
-    /** Whether it runs, and the slot is being read at its offset. */
-    boolean isReadingSlot() {
+    /** Whether it runs, at an offset that this server's idle slot could not resume from. A standby's slots are always idle. */
+    boolean runsElsewhere() {
         return taskRuns()
-                && slotIsActive()
-                && !hasOtherSystemId()
-                && look.filter(seen -> seen.equalsSlot() || seen.isJustPastSlot())
+                && hasOffset()
+                && !server.identity().standby()
+                && (hasOtherSystemId() || (!slotIsActive() && !canResume()));
+    }
+
+    boolean isPastEndOfWal() {
+        return !server.identity().standby()
+                && offset().flatMap(ConnectorOffset::farthest)
+                        .filter(stored -> stored.isAfter(look.orElseThrow().end()))
                         .isPresent();
     }
 
-    boolean hasReceipt() {
-        return server.registration(slot()).flatMap(Registration::connector).equals(Optional.of(name()));
-    }
-
-    /** Whether it wrote the receipt on this very server. A promoted standby also has the receipts of its former primary. */
-    boolean hasFreshReceipt() {
-        return hasReceipt()
-                && server.registration(slot()).filter(Registration::sinceStart).isPresent()
-                && !hasOtherSystemId()
-                && offset().filter(stored -> stored.precedes(server.timeline())).isEmpty();
-    }
-
-    boolean hasWeakEvidence() {
-        return hasReceipt()
-                || (identifier().isPresent() && identifier().equals(server.systemIdentifier()))
-                || look.filter(OffsetLook::equalsSlot).isPresent();
-    }
-
-    boolean hasOffset() {
-        return position().isPresent();
-    }
-
-    Optional<Lsn> position() {
-        return look.flatMap(OffsetLook::position);
-    }
-
-    /** Whether it runs, at an offset that this server's idle slot could not resume from. A standby's slots are always idle. */
-    boolean seemsToReadElsewhere() {
-        if (!taskRuns() || server.standby() || !hasOffset()) {
+    private boolean canResume() {
+        Optional<Lsn> confirmed = look.flatMap(OffsetLook::confirmed);
+        if (!hasOffset() || confirmed.isEmpty() || isPastEndOfWal()) {
             return false;
         }
-        OffsetLook seen = look.orElseThrow();
-        boolean slotMayLead = offset().filter(ConnectorOffset::slotMayLead).isPresent();
-        return hasOtherSystemId()
-                || (!slotIsActive()
-                        && !seen.isBetweenEndAnd(
-                                slotMayLead ? seen.confirmed().map(any -> new Lsn(0)) : seen.confirmed()));
+        ConnectorOffset offset = offset().orElseThrow();
+        return offset.slotMayLead()
+                || !confirmed.get().isAfter(offset.farthest().orElseThrow());
     }
 
-    /** Whether its offset is outside the WAL that was written since the slot was registered. */
-    boolean hasImplausibleOffset() {
-        Lsn registered = server.registration(slot()).map(Registration::position).orElse(new Lsn(0));
-        return hasOffset() && !server.standby() && !look.orElseThrow().isBetweenEndAnd(Optional.of(registered));
-    }
-
-    Pipeline pipeline() {
-        return connector.pipeline();
+    private boolean hasReceiptOf(String slot) {
+        return name().equals(server.receipts().get(slot));
     }
 
     private Optional<ConnectorOffset> offset() {
         return look.flatMap(OffsetLook::offset);
-    }
-
-    private Optional<String> identifier() {
-        return offset().flatMap(ConnectorOffset::systemId);
     }
 }

@@ -2,35 +2,20 @@ package io.outboxcdc.pipeline.binding;
 
 import io.outboxcdc.pipeline.connect.reader.ConnectorFacts;
 import io.outboxcdc.pipeline.model.Shard;
-import io.outboxcdc.sql.internal.task.Lsn;
-
-import java.util.Optional;
 
 /**
  * A connector's claim to a slot.
  *
- * @param offsetRead whether Connect was asked for its offset, and answered
- * @param offset the stored position, if it was among the evidence
- * @param reason why the connector is not watched, as the end of a sentence; empty text if it is
+ * @param doubt a sentence about a connector that may not be watched; otherwise empty text
  */
-public record Claim(
-        ConnectorFacts connector,
-        String slot,
-        boolean offsetRead,
-        Optional<Lsn> offset,
-        Standing standing,
-        String reason) {
+public record Claim(Candidate candidate, Standing standing, String doubt) {
 
-    public boolean hasOffset() {
-        return offset.isPresent();
-    }
-
-    boolean taskRuns() {
-        return connector.reported().taskRuns();
+    public ConnectorFacts connector() {
+        return candidate.connector();
     }
 
     public String name() {
-        return connector.name();
+        return candidate.name();
     }
 
     /** The connector's name without a shard's suffix. */
@@ -38,14 +23,18 @@ public record Claim(
         return Shard.of(name()).base();
     }
 
-    /** A sentence about a connector that is not watched. */
-    public String describe() {
-        return switch (standing) {
-            case CONFIRMED, PROVISIONAL -> "Connector " + name() + " reads slot " + slot + ".";
-            case FOREIGN -> "Connector " + name() + " does not read this database: " + reason + ".";
-            case OFFSET_MISMATCH, AMBIGUOUS, NAMES_ABSENT ->
-                "Cannot tell whether connector " + name() + " reads slot " + slot + " of this database: " + reason
-                        + ".";
-        };
+    public String slot() {
+        return candidate.slot();
+    }
+
+    /** Whether it may read this database, which has its slot or its publication. */
+    public boolean isPossible() {
+        return standing != Standing.FOREIGN && (standing != Standing.DOUBTFUL || candidate.hasNamesHere());
+    }
+
+    /** Whether it was seen to work on another server. It must not be taken for ours once it fails, and no longer shows that. */
+    public boolean readsElsewhere() {
+        return !standing.permits(Access.CHANGE)
+                && (candidate.otherServer().isPresent() || candidate.hasOtherSystemId() || candidate.runsElsewhere());
     }
 }

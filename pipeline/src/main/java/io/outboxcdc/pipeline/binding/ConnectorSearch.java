@@ -3,19 +3,24 @@ package io.outboxcdc.pipeline.binding;
 import io.outboxcdc.pipeline.Reading;
 import io.outboxcdc.pipeline.binding.Candidate.OffsetLook;
 import io.outboxcdc.pipeline.binding.ServerEvidence.Slot;
+import io.outboxcdc.pipeline.connect.WorkerAnswer;
 import io.outboxcdc.pipeline.connect.reader.ConnectReader;
 import io.outboxcdc.pipeline.connect.reader.ConnectTarget;
 import io.outboxcdc.pipeline.connect.reader.ConnectorFacts;
 import io.outboxcdc.pipeline.model.Pipeline;
 import io.outboxcdc.pipeline.model.Shard;
 import io.outboxcdc.pipeline.postgres.DatabaseAddress;
+import io.outboxcdc.pipeline.postgres.Sql;
 import io.outboxcdc.sql.internal.task.ConnectorOffset;
 import io.outboxcdc.sql.internal.task.Lsn;
+import io.outboxcdc.sql.internal.task.ServerIdentity;
 
 import java.sql.Connection;
 import java.sql.SQLException;
 import java.time.Duration;
+import java.util.ArrayList;
 import java.util.Comparator;
+import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
@@ -24,36 +29,47 @@ import java.util.function.Predicate;
 import java.util.stream.Collectors;
 
 /**
- * Finds out which connectors read this database's slots. It gathers evidence from the database and from Connect, and
- * {@link BindingRule} turns that into a claim for each connector. Reading an offset can take seconds, so a search reads
- * only those that could change its result, and caches them for later searches. Not thread-safe.
+ * Gathers what {@link BindingRule} needs from the database and from Connect. It asks a worker or reads an offset only where that can
+ * change the result, and rarely twice: each is slow, and restarts the timer that reloads a connector's expiring secret. Not thread-safe.
  */
 public final class ConnectorSearch {
 
     /** The name of the shipped connector, and of its slot. */
     public static final String DEFAULT = "outbox";
 
-    public enum Purpose {
-        /** A command or a recovery needs a quick answer. */
-        COMMAND,
-        /** The monitor's bindings last, so it also reads the offset of a connector that has no rival. */
-        MONITOR
+    private static final Duration REPEAT_AFTER = Duration.ofSeconds(30);
+
+    private static final String END =
+            "SELECT (CASE WHEN pg_is_in_recovery() THEN pg_last_wal_replay_lsn() ELSE pg_current_wal_lsn() END)::text";
+
+    /** What is known of a connector holds while none of this changes. */
+    private record Context(
+            String name, Map<String, String> config, ServerIdentity server, boolean running, boolean slotActive) {
+        static Context of(Candidate candidate) {
+            return new Context(
+                    candidate.name(),
+                    candidate.connector().config(),
+                    candidate.server().identity(),
+                    candidate.taskRuns(),
+                    candidate.slotIsActive());
+        }
     }
+
+    private record Known(Optional<ServerIdentity> reads, Optional<OffsetLook> look, long nanos) {}
 
     public record Result(ServerEvidence server, List<Claim> claims) {}
 
-    private final Purpose purpose;
     private final DatabaseAddress database;
-    private final Set<String> addresses;
+    private final ConnectTarget cluster;
     private final ConnectReader connect;
     private final Duration timeout;
-    private final OffsetLooks offsetCache = new OffsetLooks();
+    private final Map<Context, Known> known = new HashMap<>();
+    private boolean offsetsFail;
 
     /** The timeout applies to each request to Connect or the database. */
-    public ConnectorSearch(Purpose purpose, DatabaseAddress database, ConnectTarget cluster, Duration timeout) {
-        this.purpose = purpose;
+    public ConnectorSearch(DatabaseAddress database, ConnectTarget cluster, Duration timeout) {
         this.database = database;
-        this.addresses = EvidenceReader.addresses(database, cluster.url());
+        this.cluster = cluster;
         this.connect = new ConnectReader(cluster.watching(Set.of()), timeout);
         this.timeout = timeout;
     }
@@ -64,8 +80,7 @@ public final class ConnectorSearch {
     }
 
     public Connection openDatabase() throws SQLException {
-        String seconds = Long.toString(timeout.toSeconds());
-        return database.connect(Map.of("loginTimeout", seconds, "socketTimeout", seconds));
+        return database.connect(timeout);
     }
 
     public static boolean hasDefaultNameOrSlot(ConnectorFacts connector) {
@@ -92,70 +107,76 @@ public final class ConnectorSearch {
             Connection connection,
             Map<String, ConnectorFacts> deployed,
             Predicate<ConnectorFacts> wanted,
-            PriorKnowledge prior)
+            BindingRule rule)
             throws SQLException {
-        List<ConnectorFacts> connectors = withRivals(deployed, wanted);
-        EvidenceReader reader = new EvidenceReader(connection);
-        ServerEvidence server = reader.read(addresses);
-        offsetCache.retain(connectors.stream().map(ConnectorFacts::name).collect(Collectors.toSet()));
-        refreshOffsets(offsetCache.candidates(connectors, server), prior, reader);
-        // The candidates are built again, with the new offsets.
-        List<Claim> claims = BindingRule.apply(offsetCache.candidates(connectors, server), prior).stream()
-                .filter(claim -> wanted.test(claim.connector()))
+        ServerEvidence server = ServerEvidence.read(connection, ServerEvidence.addresses(database, cluster.url()));
+        List<Candidate> unasked = withRivals(deployed, wanted).stream()
+                .map(connector -> new Candidate(connector, server, Optional.empty(), Optional.empty()))
                 .toList();
-        if (purpose == Purpose.COMMAND) {
-            // A recovery must not wait out a backoff that has grown during a Kafka outage.
-            offsetCache.forgetFailures();
+        known.keySet().retainAll(unasked.stream().map(Context::of).toList());
+        offsetsFail = false;
+        List<Candidate> candidates = new ArrayList<>();
+        for (Candidate candidate : unasked) {
+            candidates.add(isOpen(candidate, unasked, rule) ? examine(candidate, connection) : candidate);
         }
-        return new Result(server, claims);
+        return new Result(
+                server,
+                rule.apply(candidates).stream()
+                        .filter(claim -> wanted.test(claim.connector()))
+                        .toList());
     }
 
-    /** Applies the rule to the offsets that are cached so far, and reads those that could change its result. */
-    private void refreshOffsets(List<Candidate> all, PriorKnowledge prior, EvidenceReader reader) throws SQLException {
-        List<Candidate> candidates =
-                all.stream().filter(each -> each.otherDatabase().isEmpty()).toList();
-        Map<String, List<Claim>> claimsBySlot =
-                BindingRule.apply(candidates, prior).stream().collect(Collectors.groupingBy(Claim::slot));
-        for (Candidate candidate : candidates) {
-            List<Claim> claimsToSlot = claimsBySlot.getOrDefault(candidate.slot(), List.of());
-            // Stop at the first failure: in a Kafka outage, each request would wait for its timeout.
-            if (needsOffset(candidate, claimsToSlot, prior) && !tryReadOffset(candidate, reader)) {
-                break;
-            }
-        }
+    /** Whether a connector has ever stored an offset, as far as Connect tells. */
+    public boolean hasOffset(Claim claim) {
+        return claim.candidate().hasOffset()
+                || connect.offsetOf(claim.connector())
+                        .value()
+                        .flatMap(offset -> offset)
+                        .isPresent();
     }
 
-    private boolean needsOffset(Candidate candidate, List<Claim> claimsToSlot, PriorKnowledge prior) {
-        if (!candidate.hasSlotOrPublicationHere() && !isDefault(candidate.name())) {
-            return false;
-        }
-        Optional<Claim> winner = claimsToSlot.stream()
-                .filter(claim -> claim.standing() == Standing.CONFIRMED)
-                .findFirst();
-        if (winner.isPresent() && prior.named().contains(winner.get().pipeline())) {
-            // No offset overrules the user.
-            return false;
-        }
-        boolean mayBeReading = candidate.taskRuns() && candidate.slotIsActive();
-        if (winner.isEmpty() || (mayBeReading && !winner.get().taskRuns())) {
-            // The slot's reader is unknown, and any new offset may reveal it, so poll with a backoff.
-            return !candidate.hasOtherSystemId() && offsetCache.isDue(candidate, System.nanoTime());
-        }
-        // The winner is verified with one reading of each offset, unless it has no rival and is trusted already.
-        boolean trusted = purpose == Purpose.COMMAND || prior.bound().contains(candidate.name());
-        return (claimsToSlot.size() > 1 || !trusted) && offsetCache.isNew(candidate);
+    /** Whether the candidate may be ours, and that is not settled. No evidence overrules the user. */
+    private static boolean isOpen(Candidate candidate, List<Candidate> all, BindingRule rule) {
+        return !rule.isConfirmed(candidate)
+                && (candidate.hasNamesHere() || isDefault(candidate.name()))
+                && Candidate.otherDatabase(
+                                candidate.connector(),
+                                candidate.server().identity().database())
+                        .isEmpty()
+                && all.stream()
+                        .noneMatch(rival -> rule.isNamed(rival) && rival.slot().equals(candidate.slot()));
     }
 
-    /** Caches the offset or the failure, and returns whether Connect answered. */
-    private boolean tryReadOffset(Candidate candidate, EvidenceReader reader) throws SQLException {
+    /** Asks the worker, and reads the offset only if that cannot tell. */
+    private Candidate examine(Candidate candidate, Connection connection) throws SQLException {
+        ConnectorFacts connector = candidate.connector();
+        Known last = known.get(Context.of(candidate));
+        if (last == null || System.nanoTime() - last.nanos() > REPEAT_AFTER.toNanos()) {
+            last = new Known(
+                    WorkerAnswer.ask(cluster.client(timeout), connector.name(), connector.config())
+                            .server(),
+                    Optional.empty(),
+                    System.nanoTime());
+        }
+        Candidate found = new Candidate(connector, candidate.server(), last.reads(), last.look());
+        if (!found.isConfirmed() && found.otherServer().isEmpty() && !found.hasOffset() && !offsetsFail) {
+            found = new Candidate(connector, candidate.server(), last.reads(), readOffset(candidate, connection));
+        }
+        known.put(Context.of(candidate), new Known(found.reads(), found.look(), last.nanos()));
+        return found;
+    }
+
+    private Optional<OffsetLook> readOffset(Candidate candidate, Connection connection) throws SQLException {
         // Slot, offset, end of the WAL: in this order, concurrent progress cannot look like a mismatch.
-        Optional<Lsn> confirmed =
-                Optional.ofNullable(reader.slots().get(candidate.slot())).flatMap(Slot::confirmed);
-        Reading<Optional<ConnectorOffset>> answer = connect.offsetOf(candidate.connector());
-        Lsn end = reader.end();
-        Optional<OffsetLook> look = answer.value().map(offset -> new OffsetLook(confirmed, offset, end));
-        offsetCache.put(candidate, look, System.nanoTime());
-        return look.isPresent();
+        Optional<Lsn> confirmed = Optional.ofNullable(
+                        ServerEvidence.slots(connection).get(candidate.slot()))
+                .flatMap(Slot::confirmed);
+        Optional<Optional<ConnectorOffset>> answer =
+                connect.offsetOf(candidate.connector()).value();
+        Lsn end = Lsn.parse(Sql.text(connection, END));
+        // In a Kafka outage, each further request would wait for its timeout too.
+        offsetsFail = answer.isEmpty();
+        return answer.map(offset -> new OffsetLook(confirmed, offset, end));
     }
 
     private static boolean readsOneOf(Pipeline pipeline, Set<String> slots) {

@@ -9,15 +9,21 @@ import io.outboxcdc.pipeline.postgres.DatabaseAddress;
 import io.outboxcdc.pipeline.postgres.Sql;
 import io.outboxcdc.pipeline.postgres.SqlErrors;
 
+import java.io.IOException;
+import java.net.InetSocketAddress;
+import java.net.Socket;
 import java.sql.Connection;
 import java.sql.SQLException;
 import java.time.Duration;
+import java.util.HashMap;
+import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.Set;
+import java.util.stream.Collectors;
 
 import static io.outboxcdc.pipeline.binding.ConnectorSearch.DEFAULT;
-import static io.outboxcdc.pipeline.binding.ConnectorSearch.Purpose.COMMAND;
 import static io.outboxcdc.pipeline.binding.PipelineChoice.ADVICE;
 
 /**
@@ -35,7 +41,7 @@ public final class PipelineFinder {
     private final Optional<ConnectReader> connect;
     private final Optional<ConnectorSearch> search;
     private final boolean slotOrTableGiven;
-    private final ConnectorHistory history = new ConnectorHistory();
+    private final History history = new History();
 
     /**
      * @param timeout for each request
@@ -49,17 +55,17 @@ public final class PipelineFinder {
             boolean slotOrTableGiven) {
         this.database = database;
         this.connect = cluster.map(target -> new ConnectReader(target, timeout));
-        this.search = cluster.flatMap(target -> database.map(db -> new ConnectorSearch(COMMAND, db, target, timeout)));
+        this.search = cluster.flatMap(target -> database.map(db -> new ConnectorSearch(db, target, timeout)));
         this.slotOrTableGiven = slotOrTableGiven;
     }
 
     public PipelineChoice find() {
         if (connect.isEmpty()) {
-            return bySlotNames(Certainty.EVIDENCE_UNREAD, "");
+            return bySlotNames(Standing.UNCHECKED, "");
         }
         Reading<Map<String, ConnectorFacts>> listed = connect.get().read();
         if (listed.value().isEmpty()) {
-            return bySlotNames(Certainty.CONNECT_UNREAD, listed.reason().orElse(""));
+            return bySlotNames(Standing.GUESSED, listed.reason().orElse(""));
         }
         Map<String, ConnectorFacts> deployed = listed.value().get();
         if (slotOrTableGiven && ConnectorFacts.withShards(deployed, DEFAULT).isEmpty()) {
@@ -72,14 +78,12 @@ public final class PipelineFinder {
 
     /** How certain it is that this pipeline is the database's. It never chooses another. */
     public PipelineChoice check(String pipeline) {
-        history.pin(pipeline);
+        history.pinned = Optional.of(pipeline);
         PipelineChoice choice = find();
         return choice.name().equals(pipeline)
                 ? choice
-                : PipelineChoice.inferred(
-                        pipeline,
-                        Certainty.FOREIGN,
-                        "Connector " + pipeline + " does not read this database." + ADVICE);
+                : new PipelineChoice(
+                        pipeline, Standing.FOREIGN, "Connector " + pipeline + " does not read this database." + ADVICE);
     }
 
     private PipelineChoice byEvidence(ConnectorSearch search, Map<String, ConnectorFacts> deployed) {
@@ -88,15 +92,14 @@ public final class PipelineFinder {
             connection = search.openDatabase();
         } catch (SQLException e) {
             // The URL's database name can still expose a wrong connector, unless it may be a pooler's alias.
-            Optional<String> ownDatabase = database.filter(address -> !new FailedLogin(address, e).mayBeAtPooler())
-                    .map(DatabaseAddress::database);
+            Optional<String> ownDatabase =
+                    database.filter(address -> !mayBeAtPooler(address, e)).map(DatabaseAddress::database);
             return byConnectorNames(deployed, "Database: " + SqlErrors.firstLine(e), ownDatabase);
         }
         try (connection) {
-            history.forgetMoved(deployed);
             ConnectorSearch.Result result =
-                    search.run(connection, deployed, PipelineChoice::looksLikeOutbox, history.knowledge());
-            return history.recordAndChoose(result.claims(), result.server()).orElseGet(() -> withoutClaim(deployed));
+                    search.run(connection, deployed, PipelineChoice::looksLikeOutbox, history.rule(deployed));
+            return history.choose(result.claims(), result.server()).orElseGet(() -> withoutClaim(deployed));
         } catch (SQLException e) {
             // A pooler may accept a login without its server, so the URL's database name proves nothing here.
             return byConnectorNames(deployed, "Database: " + SqlErrors.firstLine(e), Optional.empty());
@@ -105,7 +108,7 @@ public final class PipelineFinder {
 
     /** The search has no result for the pinned or default pipeline: it is missing, or it reads MySQL or MariaDB. */
     private PipelineChoice withoutClaim(Map<String, ConnectorFacts> deployed) {
-        String name = history.pinnedPipeline().orElse(DEFAULT);
+        String name = history.pinned.orElse(DEFAULT);
         return ConnectorFacts.withShards(deployed, name).isEmpty()
                 ? absent(name)
                 : byConnectorNames(deployed, "Connector " + name + " does not read PostgreSQL.", Optional.empty());
@@ -123,8 +126,8 @@ public final class PipelineFinder {
                 .distinct()
                 .sorted()
                 .toList();
-        if (history.pinnedPipeline().isPresent() || names.isEmpty()) {
-            return PipelineChoice.inferred(history.pinnedPipeline().orElse(DEFAULT), Certainty.EVIDENCE_UNREAD, reason);
+        if (history.pinned.isPresent() || names.isEmpty()) {
+            return new PipelineChoice(history.pinned.orElse(DEFAULT), Standing.UNCHECKED, reason);
         }
         if (names.size() > 1) {
             return PipelineChoice.several(names, reason);
@@ -133,24 +136,24 @@ public final class PipelineFinder {
         return ownDatabase
                 .flatMap(own -> Candidate.otherDatabase(candidates.get(0), own))
                 .map(other -> "Connector " + name + " reads database " + other + ", not " + ownDatabase.get() + ".")
-                .map(doubt -> PipelineChoice.inferred(name, Certainty.POSSIBLY_FOREIGN, doubt + ADVICE + " " + reason))
-                .orElseGet(() -> PipelineChoice.inferred(name, Certainty.EVIDENCE_UNREAD, reason));
+                .map(doubt -> new PipelineChoice(name, Standing.DOUBTFUL, doubt + ADVICE + " " + reason))
+                .orElseGet(() -> new PipelineChoice(name, Standing.UNCHECKED, reason));
     }
 
-    private PipelineChoice bySlotNames(Certainty certainty, String reason) {
-        if (history.pinnedPipeline().isPresent() || slotOrTableGiven || database.isEmpty()) {
-            return PipelineChoice.inferred(history.pinnedPipeline().orElse(DEFAULT), certainty, reason);
+    private PipelineChoice bySlotNames(Standing standing, String reason) {
+        if (history.pinned.isPresent() || slotOrTableGiven || database.isEmpty()) {
+            return new PipelineChoice(history.pinned.orElse(DEFAULT), standing, reason);
         }
         List<String> names = installedNames(database.get());
         if (names.size() > 1 && !names.contains(DEFAULT)) {
             return PipelineChoice.several(names, reason);
         }
-        return PipelineChoice.inferred(names.size() == 1 ? names.get(0) : DEFAULT, certainty, reason);
+        return new PipelineChoice(names.size() == 1 ? names.get(0) : DEFAULT, standing, reason);
     }
 
     /** The connector names that {@code outboxctl init} pairs with the database's slots; none if it cannot be read. */
     private static List<String> installedNames(DatabaseAddress database) {
-        try (Connection connection = database.connect(Map.of("loginTimeout", "3", "socketTimeout", "3"))) {
+        try (Connection connection = database.connect(DatabaseAddress.BRIEF)) {
             return Sql.texts(connection, NAMES).stream()
                     .map(name -> Shard.of(name).base())
                     .filter(name -> name.equals(DEFAULT) || name.endsWith("_outbox"))
@@ -165,6 +168,72 @@ public final class PipelineFinder {
 
     private static PipelineChoice absent(String name) {
         String reason = "There is no connector " + name + ". Check --connect-url and --connector.";
-        return PipelineChoice.inferred(name, Certainty.EVIDENCE_UNREAD, reason);
+        return new PipelineChoice(name, Standing.UNCHECKED, reason);
+    }
+
+    /** Whether something accepts connections that PostgreSQL does not answer. PgBouncer stalls or refuses them while its server is down. */
+    private static boolean mayBeAtPooler(DatabaseAddress database, SQLException failure) {
+        return String.valueOf(failure.getSQLState()).startsWith("08")
+                && database.url().servers().stream().anyMatch(PipelineFinder::accepts);
+    }
+
+    private static boolean accepts(String server) {
+        int colon = server.lastIndexOf(':');
+        try (Socket socket = new Socket()) {
+            socket.connect(
+                    new InetSocketAddress(server.substring(0, colon), Integer.parseInt(server.substring(colon + 1))),
+                    (int) DatabaseAddress.BRIEF.toMillis());
+            return true;
+        } catch (IOException e) {
+            return false;
+        }
+    }
+
+    /** What a service has seen connectors do, since a restore or a failure erases the evidence. It holds until their address changes. */
+    static final class History {
+
+        private record Reader(String name, String address) {
+            static Reader of(ConnectorFacts connector) {
+                return new Reader(connector.name(), connector.database());
+            }
+        }
+
+        /** Whether each connector was last seen reading this server, or another. */
+        private final Map<Reader, Boolean> readsHere = new HashMap<>();
+
+        /** The chosen pipeline, once it was seen to read its slot. A pipeline that is added later does not replace it. */
+        private Optional<String> pinned = Optional.empty();
+
+        BindingRule rule(Map<String, ConnectorFacts> deployed) {
+            Map<Boolean, Set<String>> names = deployed.values().stream()
+                    .map(Reader::of)
+                    .filter(readsHere::containsKey)
+                    .collect(Collectors.groupingBy(
+                            readsHere::get, Collectors.mapping(Reader::name, Collectors.toSet())));
+            return new BindingRule(Set.of(), names.getOrDefault(true, Set.of()), names.getOrDefault(false, Set.of()));
+        }
+
+        /** Returns empty if the pinned pipeline has no claim, or if none is pinned and no claim can be chosen. */
+        Optional<PipelineChoice> choose(List<Claim> claims, ServerEvidence server) {
+            Set<String> reading = new HashSet<>();
+            for (Claim claim : claims) {
+                if (claim.standing() == Standing.OURS && claim.candidate().mayBeReading()) {
+                    readsHere.put(Reader.of(claim.connector()), true);
+                    reading.add(claim.pipeline());
+                } else if (claim.readsElsewhere() || claim.standing() == Standing.FOREIGN) {
+                    readsHere.put(Reader.of(claim.connector()), false);
+                }
+            }
+            List<Claim> shards = claims.stream()
+                    .filter(claim -> pinned.equals(Optional.of(claim.pipeline())))
+                    .toList();
+            if (pinned.isPresent()
+                    && (shards.isEmpty() || shards.stream().anyMatch(claim -> claim.standing() != Standing.FOREIGN))) {
+                return PipelineChoice.among(shards, claims);
+            }
+            Optional<PipelineChoice> choice = PipelineChoice.of(claims, server);
+            pinned = choice.map(PipelineChoice::name).filter(reading::contains);
+            return choice;
+        }
     }
 }

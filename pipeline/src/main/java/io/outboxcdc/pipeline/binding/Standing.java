@@ -1,17 +1,26 @@
 package io.outboxcdc.pipeline.binding;
 
-/** How well the evidence shows that a connector reads a slot of this database, from best to worst. Immutable. */
+/** Whether a connector reads a slot of this database, from best to worst, and what that permits. */
 public enum Standing {
-    /** The user named it, or evidence binds it to the slot. */
-    CONFIRMED,
-    /** Its receipt or its name goes with an installed pipeline, and nothing points to another connector or server. */
-    PROVISIONAL,
-    /** It is the only match, but this server does not explain its offset: either the server was restored, or it is a copy. */
-    OFFSET_MISMATCH,
-    /** Only names match, or another connector matches as well. */
-    AMBIGUOUS,
-    /** The database has neither its slot nor its publication. */
-    NAMES_ABSENT,
-    /** It reads another database, or another connector reads the slot. */
-    FOREIGN
+    /** The user named it, or the worker, its address or the slot's receipt confirms it. */
+    OURS,
+    /** It is the only match, and has yet to deliver. Each search decides again. */
+    ASSUMED,
+    /** It is the only match, but the database or its offset was not read. Only an operator may change it. */
+    UNCHECKED,
+    /** Connect did not answer, so the name is a guess. */
+    GUESSED,
+    /** It may be another server's. A command that only reads it warns. */
+    DOUBTFUL,
+    /** It is another database's, or one of several without a default. */
+    FOREIGN;
+
+    public boolean permits(Access access) {
+        Standing worst = switch (access) {
+            case READ -> DOUBTFUL;
+            case CHANGE -> UNCHECKED;
+            case UNATTENDED -> ASSUMED;
+        };
+        return compareTo(worst) <= 0;
+    }
 }

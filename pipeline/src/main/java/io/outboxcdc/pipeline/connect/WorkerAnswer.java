@@ -24,8 +24,7 @@ public record WorkerAnswer(
     public enum Demand {
         NO_OTHER_SERVER,
         /** A connector that cannot reach its server, while the command reaches its own, may read a copy's original. */
-        A_LOGIN,
-        THIS_SERVER
+        A_LOGIN
     }
 
     public static WorkerAnswer ask(ConnectClient connect, String connector, Map<String, String> settings) {
@@ -72,15 +71,10 @@ public record WorkerAnswer(
                     + ". Check --jdbc-url and --connector. " + afterMove(connector));
         }
         Optional<String> failure = loginError.or(() -> silence);
-        boolean met = switch (demand) {
-            case NO_OTHER_SERVER -> true;
-            case A_LOGIN -> failure.isEmpty();
-            case THIS_SERVER -> server.isPresent();
-        };
-        return met
+        return demand == Demand.NO_OTHER_SERVER || failure.isEmpty()
                 ? Optional.empty()
                 : Optional.of("the worker cannot confirm that connector " + connector + " reads this server"
-                        + failure.map(reason -> " (" + reason + ")").orElse("")
+                        + " (" + failure.get() + ")"
                         + ". If it does, name it with --connector or OUTBOX_CONNECTOR.");
     }
 

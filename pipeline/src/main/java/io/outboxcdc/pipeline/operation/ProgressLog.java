@@ -1,9 +1,10 @@
 package io.outboxcdc.pipeline.operation;
 
+import io.outboxcdc.service.Job;
+
 import java.io.PrintWriter;
+import java.time.Duration;
 import java.util.Locale;
-import java.util.concurrent.Executors;
-import java.util.concurrent.ScheduledExecutorService;
 import java.util.concurrent.TimeUnit;
 
 /** Prints progress when it has changed, and at most every two seconds, so a short run prints none. */
@@ -30,9 +31,7 @@ public final class ProgressLog {
     public Reminder remind() {
         latest = "";
         long start = System.nanoTime();
-        ScheduledExecutorService timer = Executors.newSingleThreadScheduledExecutor();
-        var _ = timer.scheduleWithFixedDelay(() -> repeat(start), 1, 1, TimeUnit.SECONDS);
-        return timer::shutdownNow;
+        return Job.every("progress", Duration.ofSeconds(1), () -> repeat(start))::close;
     }
 
     /** Notes a step that was printed elsewhere, for {@link #remind}. */

@@ -26,6 +26,11 @@ public record AdvisoryLock(String name) {
         return new AdvisoryLock("outboxctl slot watch " + slot);
     }
 
+    /** The monitors share this lock while they watch the slot as their own. It excludes nothing. */
+    public static AdvisoryLock monitor(String slot) {
+        return new AdvisoryLock("slot-monitor " + slot);
+    }
+
     /** Those of the locks that any session holds, read in one query. */
     public static List<AdvisoryLock> held(Connection connection, List<AdvisoryLock> locks) throws SQLException {
         Object names = locks.stream().map(AdvisoryLock::name).toArray(String[]::new);

@@ -14,6 +14,9 @@ import java.util.function.BiFunction;
 /** A database and a login. {@link #toString} omits the password. */
 public record DatabaseAddress(PostgresUrl url) {
 
+    /** The timeout of a look at a database that may be down, by a command that must report that quickly. */
+    public static final Duration BRIEF = Duration.ofSeconds(3);
+
     /** As in libpq, the user defaults to the system user, the database to the user, and the password to that in {@code .pgpass}. */
     public DatabaseAddress {
         url = url.withDefault("user", System.getProperty("user.name"));
@@ -34,6 +37,12 @@ public record DatabaseAddress(PostgresUrl url) {
 
     public Connection connect() throws SQLException {
         return connect(Map.of());
+    }
+
+    /** Connects for short queries, also through a pooler. The timeout applies to the login, and to each statement. */
+    public Connection connect(Duration timeout) throws SQLException {
+        String seconds = Long.toString(Math.max(1, timeout.toSeconds()));
+        return connect(Map.of("loginTimeout", seconds, "socketTimeout", seconds, "prepareThreshold", "0"));
     }
 
     /** Connects for a command that keeps locks, settings or temporary tables in its session. It refuses a transaction pooler. */

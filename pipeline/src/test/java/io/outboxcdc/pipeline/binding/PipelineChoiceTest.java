@@ -13,23 +13,24 @@ class PipelineChoiceTest {
 
     @ParameterizedTest
     @CsvSource(delimiter = '|', textBlock = """
-            outbox; billing        | mine host=here; other slot=billing host=here              | mine CONFIRMED
-            outbox                 | mine; other db=crm                                        | mine POSSIBLY_FOREIGN
-            outbox                 | mine failed; other db=crm                                 | mine NAMES_ONLY
-            outbox_1_of_2          | mine-1-of-2 slot=outbox_1_of_2 host=here; mine-2-of-2 slot=outbox_2_of_2 host=here | mine CONFIRMED
-            outbox                 | mine; other                                               | outbox ONE_OF_SEVERAL
-            outbox active          | mine; outbox                                              | outbox POSSIBLY_FOREIGN
-            outbox; billing        | mine host=here; outbox slot=billing host=here             | outbox CONFIRMED
-            outbox registered      | mine id=1 at=200; outbox id=9 at=200                      | mine CONFIRMED
-            billing_outbox         | billing slot=billing_outbox; outbox                       | billing PROVISIONAL
-            one; two               | a slot=one host=here; b slot=two stock                    | outbox ONE_OF_SEVERAL
-            one                    | a slot=one; b slot=two                                    | a POSSIBLY_FOREIGN
-            one                    | a slot=one plain at=200; b slot=one                       | none
+            outbox; billing        | mine host=here; other slot=billing host=here              | mine OURS
+            outbox                 | mine; other db=crm                                        | mine DOUBTFUL
+            outbox                 | mine failed; other db=crm                                 | mine DOUBTFUL
+            outbox_1_of_2          | mine-1-of-2 slot=outbox_1_of_2 host=here; mine-2-of-2 slot=outbox_2_of_2 host=here | mine OURS
+            outbox                 | mine; other                                               | outbox FOREIGN
+            outbox active          | mine; outbox                                              | outbox DOUBTFUL
+            outbox; billing        | mine host=here; outbox slot=billing host=here             | outbox OURS
+            outbox registered      | mine id=1 at=200; outbox id=9 at=200                      | mine OURS
+            billing_outbox         | billing slot=billing_outbox; outbox                       | billing ASSUMED
+            one; two               | a slot=one host=here; b slot=two stock                    | outbox FOREIGN
+            one                    | a slot=one; b slot=two                                    | a DOUBTFUL
+            one                    | a slot=one plain host=here; b slot=one                    | none
+            one                    | a slot=one plain at=200; b slot=one                       | b DOUBTFUL
             outbox registered; one | a slot=one host=here                                      | none
             outbox registered      | outbox id=9 at=200                                        | outbox FOREIGN
-            outbox receipt=outbox  | outbox id=1 at=400                                        | outbox POSSIBLY_FOREIGN
-            outbox registered      | outbox at=400 failed                                      | outbox POSSIBLY_RESTORED
-            one                    | outbox                                                    | outbox POSSIBLY_FOREIGN
+            outbox receipt=outbox  | outbox id=1 at=400                                        | outbox DOUBTFUL
+            outbox registered      | outbox at=400 failed                                      | outbox DOUBTFUL
+            one                    | outbox                                                    | outbox DOUBTFUL
             """)
     void theDefaultPipelineOrTheOnlyOneOfThisDatabaseIsMeant(String slots, String connectors, String expected) {
         assertThat(describe(new Scene(slots, connectors).choice())).isEqualTo(expected);
@@ -37,32 +38,32 @@ class PipelineChoiceTest {
 
     @ParameterizedTest
     @CsvSource(delimiter = '|', textBlock = """
-            outbox host=here failed   | NO_OTHER_SERVER | NO_OTHER_SERVER
-            outbox id=1 at=250 failed | A_LOGIN         | A_LOGIN
-            outbox at=400 failed      | A_LOGIN         | THIS_SERVER
+            outbox host=here failed   | NO_OTHER_SERVER
+            outbox worker=here failed | A_LOGIN
+            outbox id=1 at=250 failed | A_LOGIN
             """)
-    void weakerEvidenceDemandsMoreOfTheWorker(String connector, Demand ofCommand, Demand ofService) {
-        PipelineChoice choice =
-                new Scene("outbox missing registered", connector).choice().orElseThrow();
-
-        assertThat(choice.demand(Access.CHANGE)).isEqualTo(ofCommand);
-        assertThat(choice.demand(Access.UNATTENDED)).isEqualTo(ofService);
+    void onlyThisServersAddressExcusesAWorkerThatCannotLogIn(String connector, Demand expected) {
+        assertThat(new Scene("outbox missing registered", connector)
+                        .choice()
+                        .orElseThrow()
+                        .demand())
+                .isEqualTo(expected);
     }
 
     /** Scenes are separated by {@code >}, and their slots and connectors by a colon. */
     @ParameterizedTest(name = "{0}")
     @CsvSource(delimiter = '|', textBlock = """
-            a restore erases the evidence | s active: a slot=s at=200 > s missing: a slot=s at=400 failed | a CONFIRMED
+            a restore erases the evidence | s active: a slot=s at=200 > s missing: a slot=s at=400 failed | a OURS
             but it is given a new address | s active: a slot=s at=200 > s missing: a slot=s id=9 at=400 host=new failed | none
-            it retries, and then fails    | outbox missing: outbox id=1 at=250 > outbox missing: outbox id=1 at=250 > outbox missing: outbox id=1 at=250 failed | outbox CONFIRMED
-            it advances, and then fails   | outbox missing: outbox id=1 at=250 > outbox missing: outbox id=1 at=260 > outbox missing: outbox id=1 at=260 failed | outbox POSSIBLY_RESTORED
-            a failed original is not kept | outbox missing: outbox id=1 at=250 failed > outbox missing: outbox id=1 at=260 | outbox POSSIBLY_FOREIGN
-            a pipeline is added           | s active: a slot=s at=200 > s active; outbox: a slot=s at=200; outbox host=here | a CONFIRMED
+            it retries, and then fails    | outbox missing: outbox id=1 at=250 > outbox missing: outbox worker=here id=1 at=250 failed | outbox OURS
+            it advances, and then fails   | outbox missing: outbox id=1 at=250 > outbox missing: outbox id=1 at=260 > outbox missing: outbox id=1 at=260 failed | outbox DOUBTFUL
+            a failed original is not kept | outbox missing: outbox id=1 at=250 failed > outbox missing: outbox id=1 at=260 | outbox DOUBTFUL
+            a pipeline is added           | s active: a slot=s at=200 > s active; outbox: a slot=s at=200; outbox host=here | a OURS
             its connector is deleted      | s active: a slot=s at=200 > s; outbox: outbox host=here | none
-            its connector is replaced     | s active: a slot=s at=200 > s active: a slot=s at=200 failed; b slot=s at=200 | b CONFIRMED
+            its connector is replaced     | s active: a slot=s at=200 > s active: a slot=s at=200 failed; b slot=s worker=here | b OURS
             """)
     void aServiceRemembersWhatItHasSeen(String story, String scenes, String expected) {
-        ConnectorHistory history = new ConnectorHistory();
+        PipelineFinder.History history = new PipelineFinder.History();
         Optional<PipelineChoice> last = Optional.empty();
 
         for (String scene : scenes.split(">", -1)) {
@@ -74,6 +75,6 @@ class PipelineChoiceTest {
     }
 
     private static String describe(Optional<PipelineChoice> choice) {
-        return choice.map(found -> found.name() + " " + found.certainty()).orElse("none");
+        return choice.map(found -> found.name() + " " + found.standing()).orElse("none");
     }
 }

@@ -4,7 +4,6 @@ import com.fasterxml.jackson.databind.ObjectMapper;
 import com.fasterxml.jackson.databind.node.ObjectNode;
 import io.outboxcdc.pipeline.Reading;
 import io.outboxcdc.pipeline.binding.Candidate.OffsetLook;
-import io.outboxcdc.pipeline.binding.ServerEvidence.Registration;
 import io.outboxcdc.pipeline.binding.ServerEvidence.Slot;
 import io.outboxcdc.pipeline.connect.ReportedState;
 import io.outboxcdc.pipeline.connect.RunState;
@@ -13,7 +12,9 @@ import io.outboxcdc.pipeline.connect.reader.ConnectorFacts;
 import io.outboxcdc.sql.internal.task.ConnectorOffset;
 import io.outboxcdc.sql.internal.task.Lsn;
 import io.outboxcdc.sql.internal.task.OffsetKey;
+import io.outboxcdc.sql.internal.task.ServerIdentity;
 
+import java.time.Instant;
 import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.HashSet;
@@ -25,11 +26,13 @@ import java.util.stream.Collectors;
 import java.util.stream.Stream;
 
 /**
- * A server and its candidates, in words. The server is {@code here}, with the database {@code shop} and the identifier 1, on
- * timeline 2. Its slots were registered at 100 MB and have confirmed 200 MB, and its WAL ends at 300 MB.
+ * A server and its candidates, in words. The server is {@code here}, with the database {@code shop} and the identifier 1.
+ * Its slots have confirmed 200 MB, and its WAL ends at 300 MB.
  */
 final class Scene {
     private static final long MB = 1024 * 1024;
+
+    private static final ServerIdentity HERE = new ServerIdentity(Instant.EPOCH, false, "shop");
 
     private final ServerEvidence server;
     private final List<Candidate> candidates = new ArrayList<>();
@@ -38,12 +41,12 @@ final class Scene {
     /**
      * Words are separated by spaces, and items by semicolons.
      *
-     * @param slots each a name, then any of {@code active missing registered receipt=NAME fresh}
-     * @param connectors each a name, then any of {@code slot= db= host= id= at=MB timeline= failed stock plain named bound doubted}
+     * @param slots each a name, then any of {@code active missing registered receipt=NAME}
+     * @param connectors each a name, then any of {@code slot= db= host= id= at=MB worker=here|there|standby failed stock plain named bound doubted}
      */
     Scene(String slots, String connectors) {
         Map<String, Slot> existing = new HashMap<>();
-        Map<String, Registration> registrations = new HashMap<>();
+        Map<String, String> receipts = new HashMap<>();
         Set<String> publications = new HashSet<>();
         items(slots).forEach(slot -> {
             String name = slot.getOrDefault("name", "");
@@ -52,21 +55,15 @@ final class Scene {
                 existing.put(name, new Slot(slot.containsKey("active"), Optional.of(new Lsn(200 * MB))));
             }
             if (slot.containsKey("registered") || slot.containsKey("receipt")) {
-                registrations.put(
-                        name,
-                        new Registration(
-                                new Lsn(100 * MB),
-                                Optional.ofNullable(slot.get("receipt")),
-                                slot.containsKey("fresh")));
+                receipts.put(name, slot.getOrDefault("receipt", ""));
             }
         });
-        server = new ServerEvidence(
-                "shop", Set.of("here:5432"), Optional.of("1"), 2, false, existing, registrations, publications);
+        server = new ServerEvidence(HERE, Set.of("here:5432"), Optional.of("1"), existing, receipts, publications);
         items(connectors).forEach(this::add);
     }
 
     List<Claim> claims() {
-        return BindingRule.apply(candidates, new PriorKnowledge(marked("named"), marked("bound"), marked("doubted")));
+        return new BindingRule(marked("named"), marked("bound"), marked("doubted")).apply(candidates);
     }
 
     /** Each connector's name and standing, by name. */
@@ -78,14 +75,15 @@ final class Scene {
     }
 
     Optional<PipelineChoice> choice() {
-        return choice(new ConnectorHistory());
+        return choice(new PipelineFinder.History());
     }
 
     /** The choice of a service that has seen earlier scenes. */
-    Optional<PipelineChoice> choice(ConnectorHistory history) {
-        history.forgetMoved(candidates.stream().collect(Collectors.toMap(Candidate::name, Candidate::connector)));
-        return history.recordAndChoose(
-                BindingRule.apply(candidates, history.knowledge()).stream()
+    Optional<PipelineChoice> choice(PipelineFinder.History history) {
+        BindingRule rule =
+                history.rule(candidates.stream().collect(Collectors.toMap(Candidate::name, Candidate::connector)));
+        return history.choose(
+                rule.apply(candidates).stream()
                         .filter(claim -> PipelineChoice.looksLikeOutbox(claim.connector()))
                         .toList(),
                 server);
@@ -123,8 +121,11 @@ final class Scene {
                         new ReportedState(name, RunState.RUNNING, "", List.of(task)),
                         config,
                         Reading.unknown("")),
-                Optional.of(look),
-                server));
+                server,
+                Optional.ofNullable(words.get("worker"))
+                        .map(read -> new ServerIdentity(
+                                read.equals("here") ? HERE.started() : Instant.MAX, read.equals("standby"), "shop")),
+                Optional.of(look)));
         words.keySet()
                 .forEach(word ->
                         prior.computeIfAbsent(word, key -> new HashSet<>()).add(name));
@@ -136,7 +137,6 @@ final class Scene {
             OffsetKey.LSN.put(offset, (long) (Double.parseDouble(megabytes) * MB));
             if (words.containsKey("id")) {
                 OffsetKey.SYSTEM_ID.put(offset, words.get("id"));
-                OffsetKey.TIMELINE.put(offset, Long.parseLong(words.getOrDefault("timeline", "2")));
             }
             ObjectNode json = new ObjectMapper().valueToTree(offset);
             return ConnectReader.offset(json);

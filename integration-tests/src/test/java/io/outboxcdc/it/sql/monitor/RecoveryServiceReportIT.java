@@ -6,7 +6,9 @@ import io.outboxcdc.it.fixture.MockConnect;
 import io.outboxcdc.it.fixture.Outboxctl;
 import io.outboxcdc.it.sql.fixture.EachPostgresVersion;
 import io.outboxcdc.pipeline.postgres.AdvisoryLock;
+import io.outboxcdc.pipeline.postgres.slot.Presence;
 import io.outboxcdc.pipeline.postgres.slot.ServiceReport;
+import io.outboxcdc.sql.TableName;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
@@ -16,6 +18,7 @@ import java.sql.Connection;
 import java.sql.SQLException;
 import java.util.HashMap;
 import java.util.Map;
+import java.util.Optional;
 
 import static io.outboxcdc.it.fixture.DiscoveredPipelines.eventually;
 import static io.outboxcdc.pipeline.postgres.slot.ServiceReport.Activity.RECOVERING;
@@ -58,45 +61,46 @@ class RecoveryServiceReportIT extends EachPostgresVersion {
     @Test
     void eachSlotHasItsOwnReportWhateverTheReasonContains() throws Exception {
         database.apply();
-        try (Connection service = watching("first", "second");
+        String reason = "it's ? {x}; */\n-- \\u0000 \0\u20ac" + "long ".repeat(500);
+        try (Presence service = reporting(Map.of(
+                        "outbox",
+                        new ServiceReport(WAITING, reason),
+                        "unregistered",
+                        new ServiceReport(RECOVERING, "")));
                 Connection monitor = database.connect("outbox_monitor")) {
-            assertThat(ServiceReport.read(monitor, "first")).contains(ServiceReport.WATCHING);
-
-            ServiceReport.publish(
-                    service,
-                    Map.of(
-                            "first",
-                                    new ServiceReport(
-                                            WAITING,
-                                            "it's ? {x}; */\n-- second WAITING:\0\u20ac" + "long ".repeat(500)),
-                            "second", new ServiceReport(RECOVERING, "")));
-
-            assertThat(ServiceReport.read(monitor, "first").orElseThrow().reason())
+            eventually(() -> assertThat(read(monitor, "outbox").map(ServiceReport::reason))
+                    .get()
+                    .asString()
                     .startsWith("it's ? {x}; */")
-                    .endsWith("...");
-            assertThat(ServiceReport.read(monitor, "second")).contains(new ServiceReport(RECOVERING, ""));
-            assertThat(ServiceReport.read(monitor, "third")).isEmpty();
+                    .endsWith("long "));
+
+            assertThat(read(monitor, "unregistered")).contains(ServiceReport.WATCHING);
+            assertThat(read(monitor, "third")).isEmpty();
         }
     }
 
     @Test
     void anInstanceThatWaitsForAnotherDoesNotCountAsWaiting() throws Exception {
-        try (Connection working = watching("outbox");
-                Connection spare = watching("outbox");
+        database.apply();
+        ServiceReport waiting = new ServiceReport(WAITING, "Another instance is checking.");
+        try (Presence spare = reporting(Map.of("outbox", waiting));
                 Connection monitor = database.connect()) {
-            ServiceReport.publish(working, Map.of("outbox", ServiceReport.WATCHING));
-            ServiceReport.publish(spare, Map.of("outbox", new ServiceReport(WAITING, "Another instance is checking.")));
+            eventually(() -> assertThat(read(monitor, "outbox")).contains(waiting));
+            // A service of 0.12.0 has only the lock.
+            try (Connection working = database.connect()) {
+                AdvisoryLock.recoveryService("outbox").share(working);
 
-            assertThat(ServiceReport.read(monitor, "outbox")).contains(ServiceReport.WATCHING);
+                assertThat(read(monitor, "outbox")).contains(ServiceReport.WATCHING);
+            }
         }
     }
 
-    private Connection watching(String... slots) throws SQLException {
-        Connection session = database.connect();
-        for (String slot : slots) {
-            AdvisoryLock.recoveryService(slot).share(session);
-        }
-        return session;
+    private Presence reporting(Map<String, ServiceReport> reports) {
+        return new Presence(database.address("postgres"), ServiceReport.RECOVERY, () -> reports);
+    }
+
+    private static Optional<ServiceReport> read(Connection connection, String slot) throws SQLException {
+        return ServiceReport.read(connection, TableName.OUTBOX, slot);
     }
 
     private static String step(DiscoveredPipelines monitor) {

@@ -9,6 +9,7 @@ import io.outboxcdc.it.fixture.TestStacks;
 import io.outboxcdc.it.fixture.TestWebhook;
 import io.outboxcdc.it.sql.fixture.EachPostgresVersion;
 import io.outboxcdc.it.sql.fixture.TestDatabase;
+import io.outboxcdc.sql.internal.task.ServerIdentity;
 import org.junit.jupiter.api.AutoClose;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
@@ -204,7 +205,7 @@ class SharedConnectIT extends EachPostgresVersion {
             monitor.awaitSamples(3);
             assertThat(connect.requests(CHANGES)).isEmpty();
 
-            connect.validateHost(List.of(), List.of());
+            connect.validateHost(List.of(ownIdentity()), List.of());
             eventually(() -> assertThat(connect.requests(CHANGES)).contains("PUT /connectors/outbox/stop"));
         }
     }
@@ -238,11 +239,37 @@ class SharedConnectIT extends EachPostgresVersion {
 
             monitor.awaitSamples(15);
 
-            // One for the binding, and one for the first sample. A sample that times out adds two.
+            // This worker cannot tell, so one for the binding, and one for the first sample. A sample that times out
+            // adds two.
             assertThat(connect.requests(".*/offsets")).hasSizeBetween(2, 4);
             int others = connect.requests(".*(?<!/offsets)").size();
-            assertThat(connect.requests(".*/validate")).hasSize(1);
-            assertThat(others).isLessThanOrEqualTo(monitor.samples() + 3);
+            assertThat(connect.requests(".*/validate")).hasSize(2);
+            assertThat(others).isLessThanOrEqualTo(monitor.samples() + 4);
+        }
+    }
+
+    /** Neither its name, its address nor an offset ties it to this database. */
+    @Test
+    @Tag("ci")
+    void theOnlyMatchThatTheWorkerConfirmsIsWatchedAndChanged() throws Exception {
+        switchedPipeline();
+        connect.put("shop", switched(), "FAILED", Map.of());
+        connect.validateHost(List.of(ownIdentity()), List.of());
+
+        connect.forbid(CHANGES);
+
+        run("stop");
+
+        assertThat(connect.requests(CHANGES)).containsExactly("PUT /connectors/shop/stop");
+        assertThat(connect.requests(".*/offsets")).isEmpty();
+        try (DiscoveredPipelines monitor = DiscoveredPipelines.start(folder, environment())) {
+            monitor.awaitConnectors(Map.of("debezium", "shop"));
+        }
+    }
+
+    private String ownIdentity() throws SQLException {
+        try (Connection connection = database.connect()) {
+            return ServerIdentity.read(connection).encode();
         }
     }
 

@@ -1,7 +1,6 @@
 package io.outboxcdc.pipeline.connect.reader;
 
 import io.outboxcdc.pipeline.Reading;
-import io.outboxcdc.service.Daemons;
 import io.outboxcdc.sql.internal.task.ConnectorOffset;
 import org.jspecify.annotations.Nullable;
 
@@ -77,9 +76,7 @@ final class OffsetRequests {
                 context,
                 CompletableFuture.supplyAsync(
                         () -> new Response(connect.apply(context.connector()), System.nanoTime() - start),
-                        work -> Daemons.named("slot-monitor-offsets")
-                                .newThread(work)
-                                .start()));
+                        Thread::startVirtualThread));
         return collect(timeout);
     }
 

@@ -11,7 +11,6 @@ import java.sql.Connection;
 import java.sql.SQLException;
 import java.util.Collection;
 import java.util.List;
-import java.util.Map;
 import java.util.function.Predicate;
 
 /** Finds the slots that retain WAL for nobody, so that commands can name them whatever became of their connectors. */
@@ -33,7 +32,7 @@ public final class InactiveSlots {
 
     /** The server's inactive slots except those named, largest first. */
     public static Reading<List<InactiveSlot>> read(DatabaseAddress database, Collection<String> except) {
-        try (Connection connection = database.connect(Map.of("loginTimeout", "3", "socketTimeout", "3"))) {
+        try (Connection connection = database.connect(DatabaseAddress.BRIEF)) {
             return Reading.known(
                     Sql.list(connection, QUERY, row -> new InactiveSlot(row.getString(1), row.getLong(2))).stream()
                             .filter(slot -> !except.contains(slot.name()))
