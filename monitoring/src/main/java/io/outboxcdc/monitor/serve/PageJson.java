@@ -147,6 +147,7 @@ final class PageJson {
             long since,
             String detail,
             String description,
+            String subject,
             List<String> pipelines,
             String incident,
             String summary,
@@ -385,6 +386,7 @@ final class PageJson {
                     alert.text(),
                     alert.saying(alert.detail().filter(part -> !onCard.contains(part.text())))
                             .describe(),
+                    subject(alert),
                     pipelines(alert.labels()),
                     incident.id(),
                     firing.get(i).headline(),
@@ -405,6 +407,16 @@ final class PageJson {
                         IncidentText.evidence(alert),
                         text.safety().orElse(""),
                         alert.runbook().alertName())));
+    }
+
+    /** The key of the alert's slot, or else its database or cluster. */
+    private String subject(Alert alert) {
+        Map<String, String> labels = alert.labels();
+        return sample.slotsAbout(labels)
+                .filter(_ -> labels.containsKey("slot") || labels.containsKey("connector"))
+                .findFirst()
+                .map(slot -> slot.expected().key())
+                .orElse(alert.group());
     }
 
     /** The alert reports the last ten minutes, whatever has become of those letters. */
