@@ -68,8 +68,8 @@ record TableReading(Connection connection, String slot) {
     /** What the outboxes have recorded of deletions; see {@code sql/24_deletions.sql}. It waits for no lock on an outbox. */
     Optional<String> deletion(List<TableName> tables) {
         for (TableName table : tables) {
-            String function = table.related("deleted_events").sql();
             try {
+                String function = OutboxStore.locate(connection, table).sql("deleted_events");
                 Optional<String> reason = Sql.isTrue(connection, MAY_CALL, function + "(name, boolean)")
                         ? Sql.texts(connection, DELETION.formatted(function), slot).stream()
                                 .findFirst()
