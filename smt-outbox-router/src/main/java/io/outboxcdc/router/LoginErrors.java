@@ -13,12 +13,12 @@ import java.util.stream.Stream;
 /** Names the settings in the errors of Debezium's test login. Connect's answer to a PUT has only the messages. */
 final class LoginErrors {
 
+    private static final Pattern CREDENTIALS =
+            Pattern.compile("password authentication failed|no password was provided|role \".*\" does not exist");
+
     private static final List<Map.Entry<Pattern, String>> SETTINGS = List.of(
             Map.entry(Pattern.compile("database \".*\" does not exist"), "database.dbname"),
-            Map.entry(
-                    Pattern.compile(
-                            "password authentication failed|no password was provided|role \".*\" does not exist"),
-                    "database.user and database.password"),
+            Map.entry(CREDENTIALS, "database.user and database.password"),
             Map.entry(
                     Pattern.compile("root certificate|PKIX path"), "database.sslrootcert, the server's CA certificate"),
             Map.entry(
@@ -36,7 +36,10 @@ final class LoginErrors {
         if (host == null || host.errorMessages().isEmpty()) {
             return;
         }
-        Optional<String> unresolved = unresolved(settings);
+        // A placeholder explains only refused credentials, and must not hide an earlier failure, such as that of TLS.
+        Optional<String> unresolved = host.errorMessages().stream().anyMatch(CREDENTIALS.asPredicate())
+                ? unresolved(settings)
+                : Optional.empty();
         host.errorMessages()
                 .replaceAll(error -> unresolved.map(LoginErrors::notResolved).orElse(explained(error)));
         unresolved.ifPresent(
