@@ -33,8 +33,8 @@ class ListDisturbancesIT extends OperatedPipeline {
     /** A full batch takes several times the socket timeout, and even the first row exceeds the server's timeouts. */
     private static final String SLOW_DISK = """
             ALTER FUNCTION outbox_recovery_rows RENAME TO fast_rows;
-            CREATE FUNCTION outbox_recovery_rows(uuid, bigint, int, bigint) RETURNS TABLE (target int, xact bigint, commit_micros bigint, fields text[])
-            LANGUAGE sql AS 'SELECT pg_sleep($3 * 0.01 + CASE $2 WHEN 0 THEN 2.5 ELSE 0 END); SELECT * FROM fast_rows($1, $2, $3, $4)';
+            CREATE FUNCTION outbox_cdc.outbox_recovery_rows(uuid, bigint, int, bigint) RETURNS TABLE (target int, xact bigint, commit_micros bigint, fields text[])
+            LANGUAGE sql AS 'SELECT pg_sleep($3 * 0.01 + CASE $2 WHEN 0 THEN 2.5 ELSE 0 END); SELECT * FROM outbox_cdc.fast_rows($1, $2, $3, $4)';
             ALTER ROLE outbox_cdc IN DATABASE slow SET statement_timeout = '2s'""";
 
     @Test

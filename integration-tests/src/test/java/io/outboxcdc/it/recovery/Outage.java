@@ -27,12 +27,12 @@ final class Outage implements AutoCloseable {
     private static final String GATE = """
             CREATE TABLE gate AS SELECT;
             ALTER FUNCTION outbox_recovery_rows RENAME TO rows_after_gate;
-            CREATE FUNCTION outbox_recovery_rows(uuid, bigint, int, bigint) RETURNS TABLE (target int, xact bigint, commit_micros bigint, fields text[])
+            CREATE FUNCTION outbox_cdc.outbox_recovery_rows(uuid, bigint, int, bigint) RETURNS TABLE (target int, xact bigint, commit_micros bigint, fields text[])
             LANGUAGE plpgsql SECURITY DEFINER AS $$ BEGIN
                 WHILE $2 >= %s AND EXISTS (TABLE gate) LOOP
                     PERFORM pg_sleep(0.1);
                 END LOOP;
-                RETURN QUERY SELECT * FROM rows_after_gate($1, $2, 100, $4);
+                RETURN QUERY SELECT * FROM outbox_cdc.rows_after_gate($1, $2, 100, $4);
             END $$""".formatted(BEFORE_GATE);
 
     final RepairPipeline pipeline;

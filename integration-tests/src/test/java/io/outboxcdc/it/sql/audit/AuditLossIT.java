@@ -242,7 +242,7 @@ class AuditLossIT extends AuditedDatabase {
         List<String> lost = write("order", 1);
         for (String table : List.of("outbox", "outbox_audit_event", "outbox_audit_mark")) {
             database.run("ALTER TABLE " + table + " ENABLE ROW LEVEL SECURITY");
-            assertThatThrownBy(this::round).hasMessageContaining("public." + table);
+            assertThatThrownBy(this::round).hasMessageContaining("." + table + " ");
             assertThat(stage().health()).isEqualTo(Health.NOT_MONITORED);
             assertThat(stage().detail()).contains("CREATE POLICY");
 
@@ -260,7 +260,7 @@ class AuditLossIT extends AuditedDatabase {
         assertThat(missing()).isEmpty();
 
         database.run(
-                Sql.script("runtime/dead_letter_journal.sql").replace(":journal", "outbox_dead_letter"),
+                Sql.script("runtime/dead_letter_journal.sql").replace(":journal", "outbox_cdc.outbox_dead_letter"),
                 "GRANT SELECT ON outbox_dead_letter TO pg_monitor",
                 "WITH moved AS (UPDATE outbox SET payload = '[]' RETURNING id) INSERT INTO outbox_dead_letter SELECT '', 0, 0, 0, '%s', id, '', 'redriven' FROM moved"
                         .formatted(new DeadLetter(kafka.topic("outbox.dead-letter")

@@ -86,7 +86,7 @@ class AuditReusedIdIT extends AuditedDatabase {
         kafka.publish(LETTERS, ids);
         settle();
         database.run(
-                Sql.script("runtime/dead_letter_journal.sql").replace(":journal", "outbox_dead_letter"),
+                Sql.script("runtime/dead_letter_journal.sql").replace(":journal", "outbox_cdc.outbox_dead_letter"),
                 "GRANT SELECT ON outbox_dead_letter TO pg_monitor",
                 "INSERT INTO outbox_dead_letter SELECT '', 0, 0, 0, id, id, '', 'discarded', now() FROM outbox");
 

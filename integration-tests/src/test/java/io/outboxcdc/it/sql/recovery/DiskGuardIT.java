@@ -107,7 +107,7 @@ class DiskGuardIT extends EachPostgresVersion {
             none | ALTER TABLE outbox DISABLE TRIGGER ALL; DELETE FROM outbox; ALTER TABLE outbox ENABLE TRIGGER ALL
             none | ALTER TABLE outbox DISABLE TRIGGER outbox_on_delete; DELETE FROM outbox; ALTER TABLE outbox ENABLE ALWAYS TRIGGER outbox_on_delete
             none | DROP TRIGGER outbox_on_delete ON outbox
-            none | DROP SEQUENCE outbox_deleted_lsn; DELETE FROM outbox; CREATE SEQUENCE outbox_deleted_lsn; ALTER SEQUENCE outbox_deleted_lsn OWNER TO outbox_owner
+            none | DROP SEQUENCE outbox_deleted_lsn; DELETE FROM outbox; CREATE SEQUENCE outbox_cdc.outbox_deleted_lsn; ALTER SEQUENCE outbox_deleted_lsn OWNER TO outbox_owner
             day  | DELETE FROM outbox
             day  | DELETE FROM $today
             day  | TRUNCATE outbox

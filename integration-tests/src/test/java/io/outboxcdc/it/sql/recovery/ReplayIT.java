@@ -222,7 +222,7 @@ class ReplayIT extends EachPostgresVersion {
     void aRoleThatCannotRecordPositionsIsWarnedAndStillReplays() throws SQLException {
         database.apply();
         writeInOneTransaction(1, 1);
-        database.run("REVOKE CREATE ON SCHEMA public FROM PUBLIC, outbox_owner");
+        database.run("REVOKE CREATE ON SCHEMA outbox_cdc FROM outbox_owner");
 
         assertThat(replay(
                         0,
