@@ -102,13 +102,16 @@ BEGIN
     IF NOT has_schema_privilege(table_owner, home, 'CREATE') THEN
         EXECUTE format('GRANT CREATE ON SCHEMA %s TO %s', home, table_owner);
     END IF;
-    -- A backup role that may read the application's new tables must be able to read these too.
+    -- The outbox's owner, and a backup role that may read the application's new tables, must still be able to dump the database.
     FOR statement IN
-        SELECT format('ALTER DEFAULT PRIVILEGES FOR ROLE %s IN SCHEMA %s GRANT SELECT ON %s TO %s', defaclrole::regrole, home,
-            CASE defaclobjtype WHEN 'r' THEN 'TABLES' ELSE 'SEQUENCES' END, grantee::regrole)
-        FROM pg_default_acl, aclexplode(defaclacl)
-        WHERE defaclnamespace = 'public'::regnamespace AND pg_has_role(defaclrole, 'USAGE') AND grantee <> 0
-        GROUP BY defaclrole, defaclobjtype, grantee HAVING bool_and(privilege_type = 'SELECT')
+        SELECT format('ALTER DEFAULT PRIVILEGES FOR ROLE %s IN SCHEMA %s GRANT SELECT ON %s TO %s', creator::regrole, home,
+            CASE kind WHEN 'r' THEN 'TABLES' ELSE 'SEQUENCES' END, grantee::regrole)
+        FROM (
+            SELECT defaclrole, defaclobjtype::text, grantee FROM pg_default_acl, aclexplode(defaclacl)
+            WHERE defaclnamespace = 'public'::regnamespace AND pg_has_role(defaclrole, 'USAGE') AND grantee <> 0
+            GROUP BY 1, 2, 3 HAVING bool_and(privilege_type = 'SELECT')
+            UNION SELECT oid, kind, table_owner::oid FROM pg_roles, unnest('{r, S}'::text[]) AS kind
+            WHERE rolname = current_user AND NOT pg_has_role(table_owner, 'outbox_owner', 'USAGE')) AS readers (creator, kind, grantee)
     LOOP
         EXECUTE statement;
     END LOOP;

@@ -215,7 +215,8 @@ class ReleaseUpgradeIT {
         outbox.execute("SELECT pg_drop_replication_slot('outbox')");
 
         assertSameContract("slot recover --dry-run --output=json");
-        pipeline.run("slot recover --yes --accept-loss").expect(0);
+        // That schema records no deletions, so the recovery cannot rule out a loss.
+        pipeline.run("slot recover --yes --accept-loss").expect(3);
 
         pipeline.assertDelivers();
     }

@@ -47,7 +47,10 @@ class RowSecuritySessionsIT extends EachPostgresVersion {
         database.run(ENABLE, policy);
 
         assertThatThrownBy(this::deleteAsRelay)
-                .hasMessageContainingAll("TABLE_ROW_SECURITY", policy.contains("kept_row") ? "outbox_cdc.outbox_kept_row" : "public.outbox", "outbox_relay");
+                .hasMessageContainingAll(
+                        "TABLE_ROW_SECURITY",
+                        policy.contains("kept_row") ? "outbox_cdc.outbox_kept_row" : "public.outbox",
+                        "outbox_relay");
     }
 
     @ParameterizedTest

@@ -64,7 +64,7 @@ class MonitorWithoutConnectIT extends EachPostgresVersion {
                                     .toString())
                             .contains("[PUBLICATION_WITHOUT_TABLE]", "billing.events"));
             await().atMost(SOON)
-                    .until(() -> database.one("SELECT billing.events_slots_behind(NULL)")
+                    .until(() -> database.one("SELECT events_cdc_billing.events_slots_behind(NULL)")
                             .contains("changed publication"));
         } finally {
             database.run("DROP SCHEMA billing CASCADE");

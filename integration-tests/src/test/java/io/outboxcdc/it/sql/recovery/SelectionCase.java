@@ -54,7 +54,8 @@ abstract class SelectionCase extends AuditedDatabase {
                                         .getBytes(UTF_8));
             case "discard:" ->
                 database.run(
-                        Sql.script("runtime/dead_letter_journal.sql").replace(":journal", "outbox_cdc.outbox_dead_letter"),
+                        Sql.script("runtime/dead_letter_journal.sql")
+                                .replace(":journal", "outbox_cdc.outbox_dead_letter"),
                         "INSERT INTO outbox_dead_letter VALUES ('', 0, 0, 0, '%1$s', '%1$s', '', 'discarded', now())"
                                 .formatted(id));
             case "held:" -> hold(id, 1, "NULL");

@@ -19,6 +19,7 @@ import org.junit.jupiter.params.provider.ValueSource;
 import org.postgresql.replication.PGReplicationStream;
 
 import java.io.IOException;
+import java.nio.file.Files;
 import java.sql.Connection;
 import java.sql.SQLException;
 import java.util.List;
@@ -190,6 +191,18 @@ class OwnSchemaIT extends EachPostgresVersion {
                 + " WHERE relnamespace = 'outbox_cdc'::regnamespace AND relkind IN ('r', 'v', 'S')";
         assertThat(database.query(readable.formatted("backup"))).containsExactly("t");
         assertThat(database.query(readable.formatted("reports"))).containsExactly("f");
+    }
+
+    @Test
+    void theOwnerOfAnAdoptedOutboxCanStillDumpTheDatabase() throws Exception {
+        database.run("CREATE ROLE shop LOGIN", "ALTER DATABASE " + database.name() + " OWNER TO shop");
+        database.runAs("shop", Files.readString(TestDatabase.SCRIPTS.resolve("application/outbox.sql")));
+
+        database.install(current());
+
+        assertThat(database.queryAs("shop", """
+                SELECT DISTINCT (has_table_privilege(oid, 'SELECT'), has_table_privilege(oid, 'INSERT, UPDATE, DELETE'))
+                FROM pg_class WHERE relnamespace = 'outbox_cdc'::regnamespace AND relkind IN ('r', 'v', 'S')""")).containsExactly("(t,f)");
     }
 
     private Map<String, String> read(PipelineNames names) throws SQLException {

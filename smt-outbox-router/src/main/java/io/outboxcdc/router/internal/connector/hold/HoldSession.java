@@ -28,6 +28,11 @@ final class HoldSession implements AutoCloseable {
 
     private static final Pattern PLACEHOLDER = Pattern.compile("\\{(\\w+)}");
     private static final Pattern PARAMETER = Pattern.compile("(?<!:):(\\w+)"); // not a cast
+    private static final String UNDEFINED_TABLE = "42P01";
+
+    /** This SQLSTATE makes the stream restart from its stored offset. */
+    private static final String RETRY = "40001";
+
     private static final int TABLE_SCAN_TIMEOUT_MILLIS = 5 * 60_000;
 
     /**
@@ -102,8 +107,7 @@ final class HoldSession implements AutoCloseable {
         return transaction(() -> {
             if (!exists(lock, firstStep, version)) {
                 throw new SQLException(
-                        "The holds of slot " + settings.slot() + " were changed by another task or a failover.",
-                        "40001");
+                        "The holds of slot " + settings.slot() + " were changed by another task or a failover.", RETRY);
             }
             return work.run();
         });
@@ -141,7 +145,19 @@ final class HoldSession implements AutoCloseable {
                 .matcher(sql)
                 .replaceAll(name -> Matcher.quoteReplacement(
                         name.group(1).equals("slot") ? "'" + settings.slot() + "'" : tables.related(name.group(1))));
-        return open.list(named, reader, parameters);
+        try {
+            return open.list(named, reader, parameters);
+        } catch (SQLException e) {
+            throw wereMoved(open, e) ? new SQLException("An upgrade has moved the hold tables.", RETRY, e) : e;
+        }
+    }
+
+    private boolean wereMoved(Session open, SQLException error) throws SQLException {
+        if (!UNDEFINED_TABLE.equals(error.getSQLState())) {
+            return false;
+        }
+        open.jdbc().rollback();
+        return !tables.follow(open.jdbc()).equals(tables);
     }
 
     /** Runs SQL with named parameters, such as {@code :step}. */
