@@ -74,7 +74,8 @@ class SamplerTest {
                             read -> assertThat(read.reason().orElseThrow()).contains("unknown host database.invalid"));
             assertThat(sources.readClusters(Map.of(), Map.of()).values())
                     .singleElement()
-                    .satisfies(read -> assertThat(read.reading().problem().orElseThrow().cause())
+                    .satisfies(read -> assertThat(
+                                    read.reading().problem().orElseThrow().cause())
                             .isEqualTo("Kafka Connect at http://connect.invalid:8083 does not answer: unknown host"));
         }
     }

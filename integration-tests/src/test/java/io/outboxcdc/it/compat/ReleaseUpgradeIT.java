@@ -192,18 +192,19 @@ class ReleaseUpgradeIT {
 
         pipeline.runInstallerWithTheReleasesJar();
         pipeline.restartWorker();
-        outbox.insert(OutboxRow.of("order"));
-        await().atMost(SOON)
-                .ignoreExceptions()
-                .untilAsserted(() -> assertThat(
-                                pipeline.stack.connect().status("outbox").toString())
-                        .contains("HOLD_TABLES_MISSING"));
+        held.add(outbox.insert(OutboxRow.of("order")));
+        await().atMost(SOON).until(ReleaseUpgradeIT::lacksHoldTables);
 
         pipeline.runInstaller();
         pipeline.restartWorker();
+        await().atMost(SOON).until(() -> !lacksHoldTables());
         pipeline.assertDelivers();
         assertThat(pipeline.topics.idsOf(ORDERS)).isEqualTo(published);
-        assertThat(outbox.number("SELECT count(*) FROM outbox_waiting")).isEqualTo(3);
+        assertThat(outbox.text("SELECT string_agg(event_id, ' ' ORDER BY place) FROM outbox_waiting")
+                        .split(" "))
+                .as(outbox.text("SELECT string_agg(w::text, E'\\n') FROM outbox_waiting w"))
+                .extracting(UUID::fromString)
+                .isEqualTo(held);
     }
 
     @Test
@@ -241,7 +242,7 @@ class ReleaseUpgradeIT {
                     "SELECT pg_terminate_backend(pid, 10000) FROM pg_stat_activity WHERE usename = 'outbox_relay'");
         }
 
-        pipeline.applySql(CURRENT);
+        pipeline.run("schema apply").expect(0);
         try (RelayProcess relay = pipeline.startRelay(CURRENT, "new-relay")) {
             relay.awaitMetric("outbox_relay_recovered_total", 1);
             pipeline.assertDelivers();
@@ -257,6 +258,10 @@ class ReleaseUpgradeIT {
         pipeline.applySql(CURRENT);
 
         assertThat(outbox.text(SQL_OBJECTS).lines()).containsAll(releasedObjects);
+    }
+
+    private static boolean lacksHoldTables() {
+        return pipeline.stack.connect().status("outbox").toString().contains("HOLD_TABLES_MISSING");
     }
 
     private static List<String> doctor() throws Exception {
