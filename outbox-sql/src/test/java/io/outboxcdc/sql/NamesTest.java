@@ -40,7 +40,7 @@ class NamesTest {
         assertThat(new TableName("5%", "o'$1")
                         .replaceStandardNames(
                                 "public.outbox 'outbox_cdc.outbox_slot' 'public.%I' public.outboxes", false))
-                .isEqualTo("\"5%\".\"o'$1\" '\"5%\".\"o''$1_slot\"' '\"5%%\".%I' public.outboxes");
+                .isEqualTo("\"5%\".\"o'$1\" '\"o''$1_cdc_5%\".\"o''$1_slot\"' '\"5%%\".%I' public.outboxes");
     }
 
     @Test

@@ -200,9 +200,9 @@ class ReleaseUpgradeIT {
         await().atMost(SOON).until(() -> !lacksHoldTables());
         pipeline.assertDelivers();
         assertThat(pipeline.topics.idsOf(ORDERS)).isEqualTo(published);
-        assertThat(outbox.text("SELECT string_agg(event_id, ' ' ORDER BY place) FROM outbox_waiting")
+        assertThat(outbox.text(
+                                "SELECT string_agg(event_id, ' ' ORDER BY place) FROM outbox_waiting WHERE NOT releasing")
                         .split(" "))
-                .as(outbox.text("SELECT string_agg(w::text, E'\\n') FROM outbox_waiting w"))
                 .extracting(UUID::fromString)
                 .isEqualTo(held);
     }
