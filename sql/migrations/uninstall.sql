@@ -69,7 +69,7 @@ BEGIN
     END IF;
 
     problems := ARRAY(
-        SELECT format('slot %s is active: stop its connector', slot_name) FROM pg_replication_slots
+        SELECT format('slot %s is active: stop its connector with outboxctl stop', slot_name) FROM pg_replication_slots
         WHERE slot_name = ANY (slots) AND database = current_database() AND active
         UNION ALL
         SELECT format('publication %s also publishes %I.%I: remove that table from it', pubname, schemaname, tablename)
