@@ -64,7 +64,8 @@ class AuditBacklogBenchmarkIT {
         Audit restarted = newAudit(stack);
         do {
             round(stack, restarted);
-        } while (!Sql.text(database, "SELECT obstacle FROM outbox_audit_state").contains("slot"));
+        } while (!Sql.text(database, "SELECT obstacle FROM outbox_cdc.outbox_audit_state")
+                .contains("slot"));
         Sql.execute(database, "SELECT pg_create_logical_replication_slot('outbox', 'pgoutput')");
 
         FutureTask<Boolean> comparison = new FutureTask<>(() -> {
@@ -89,9 +90,9 @@ class AuditBacklogBenchmarkIT {
         System.out.printf(
                 "Backlog of %,d events: at most %d MB live, in a heap of %d MB%n",
                 events, live, Runtime.getRuntime().maxMemory() >> 20);
-        assertThat(Sql.texts(database, "SELECT event_id FROM outbox_audit_event"))
+        assertThat(Sql.texts(database, "SELECT event_id FROM outbox_cdc.outbox_audit_event"))
                 .containsExactly(id(events));
-        assertThat(Sql.number(database, "SELECT max(verified) FROM outbox_audit_mark"))
+        assertThat(Sql.number(database, "SELECT max(verified) FROM outbox_cdc.outbox_audit_mark"))
                 .isEqualTo(events - 1);
         return live;
     }

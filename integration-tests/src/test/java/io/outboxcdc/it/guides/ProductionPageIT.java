@@ -188,7 +188,7 @@ class ProductionPageIT {
         try (Topics topics = consumer(stack);
                 Connection application = login(stack, "shop_app");
                 Connection owner = login(stack, "shop_admin")) {
-            monitor.awaitUntil(() -> Sql.isTrue(owner, "EXISTS (SELECT FROM outbox_audit_mark)"));
+            monitor.awaitUntil(() -> Sql.isTrue(owner, "EXISTS (SELECT FROM outbox_cdc.outbox_audit_mark)"));
             for (int days : List.of(0, 8)) {
                 UUID id = UUID.randomUUID();
                 Sql.execute(
@@ -209,7 +209,7 @@ class ProductionPageIT {
 
     private void upgrade(LocalStack stack) throws Exception {
         try (Connection owner = login(stack, "shop_admin")) {
-            Sql.execute(owner, "UPDATE outbox_schema_version SET version = '0.3.0'");
+            Sql.execute(owner, "UPDATE outbox_cdc.outbox_schema_version SET version = '0.3.0'");
         }
         for (String check : List.of("doctor --connector outbox", "deploy production/connector.json --dry-run")) {
             assertThat(shell("outboxctl " + check).awaitExit(0)).contains("SCHEMA_VERSION");

@@ -71,7 +71,7 @@ class ReadmeToProductionIT extends SharedServers {
 
         Steps steps = installThePlugin();
         installTheFirstService(steps);
-        String slotHistory = "SELECT count(*) FROM outbox_slot_log";
+        String slotHistory = "SELECT count(*) FROM outbox_cdc.outbox_slot_log";
         long entries = shop.number(slotHistory);
         installTheSecondService(steps);
         assertTheServicesShareNothing();
@@ -144,7 +144,7 @@ class ReadmeToProductionIT extends SharedServers {
         restartMonitor(steps.monitor);
         monitor.awaitOutput("outbox: STREAMING");
         awaitMetric("outbox_slot_upkeep_rounds_total.*outcome=\"done\".*} [1-9].*");
-        monitor.awaitUntil(() -> shop.number("SELECT count(*) FROM outbox_audit_mark") > 0);
+        monitor.awaitUntil(() -> shop.number("SELECT count(*) FROM outbox_cdc.outbox_audit_mark") > 0);
         assertThat(quietly(terminal, steps.doctor)).contains(CLEAN);
 
         application.execute(ReadmeIT.block("INSERT INTO outbox"));
@@ -170,7 +170,7 @@ class ReadmeToProductionIT extends SharedServers {
         assertThat(second.type(steps.doctor)).contains("[DISK_UNPROTECTED]");
         restartMonitor(steps.monitor.replace(" --port", " private/billing-monitor.properties --port"));
         monitor.awaitOutput("billing: STREAMING");
-        monitor.awaitUntil(() -> billing.number("SELECT count(*) FROM outbox_audit_mark") > 0);
+        monitor.awaitUntil(() -> billing.number("SELECT count(*) FROM outbox_cdc.outbox_audit_mark") > 0);
         assertThat(quietly(second, steps.doctor)).contains("billing", CLEAN);
         assertThat(alerts()).isEmpty();
     }

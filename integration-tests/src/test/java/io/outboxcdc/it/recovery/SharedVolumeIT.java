@@ -85,7 +85,8 @@ class SharedVolumeIT {
             try (SlotMonitor _ = watch("first", server, own, first);
                     SlotMonitor _ = watch("second", server, own, second)) {
                 await().atMost(LONG_ENOUGH)
-                        .until(() -> outbox.number("SELECT count(connector_settings) FROM outbox_slot") == 1);
+                        .until(() ->
+                                outbox.number("SELECT count(connector_settings) FROM outbox_cdc.outbox_slot") == 1);
                 // Kafka removes these records before the audit or the offset can vouch for them.
                 own.execute(WRITE_OTHERS, 0, 10);
                 events.write(100);
@@ -116,7 +117,8 @@ class SharedVolumeIT {
                             .endsWith(duringOutage.toArray(String[]::new));
                 }
             }
-            assertThat(outbox.text("SELECT string_agg(action, ', ' ORDER BY logged_at) FROM outbox_slot_log"))
+            assertThat(outbox.text(
+                            "SELECT string_agg(action, ', ' ORDER BY logged_at) FROM outbox_cdc.outbox_slot_log"))
                     .isEqualTo("emergency drop, stop, recreate, resume");
         }
     }

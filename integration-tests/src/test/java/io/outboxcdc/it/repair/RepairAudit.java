@@ -69,7 +69,7 @@ final class RepairAudit {
         compareAllRows();
         skipped.clear();
         assertNoFalseAlarm();
-        assertThat(Sql.number(pipeline.database, "SELECT max(verified) FROM outbox_audit_mark"))
+        assertThat(Sql.number(pipeline.database, "SELECT max(verified) FROM outbox_cdc.outbox_audit_mark"))
                 .isPositive();
     }
 
@@ -89,14 +89,15 @@ final class RepairAudit {
                 .pollInterval(Duration.ofMillis(500))
                 .until(() -> {
                     round();
-                    return Sql.isTrue(pipeline.database, "SELECT max(before_xid) > ? FROM outbox_audit_mark", xid);
+                    return Sql.isTrue(
+                            pipeline.database, "SELECT max(before_xid) > ? FROM outbox_cdc.outbox_audit_mark", xid);
                 });
     }
 
     private void assertNoFalseAlarm() throws SQLException {
         assertThat(Sql.texts(
                         pipeline.database,
-                        "SELECT state || ' ' || event_id FROM outbox_audit_event WHERE state <> 'held'"))
+                        "SELECT state || ' ' || event_id FROM outbox_cdc.outbox_audit_event WHERE state <> 'held'"))
                 .as(
                         "findings of the audit; events in order: %s",
                         model.events.stream().map(event -> event.id).toList())

@@ -137,12 +137,13 @@ final class RoutinePipeline implements AutoCloseable {
                 .until(() -> {
                     awaitDelivery();
                     round();
-                    return Sql.isTrue(own.database, "SELECT max(before_xid) > ? FROM outbox_audit_mark", xid);
+                    return Sql.isTrue(
+                            own.database, "SELECT max(before_xid) > ? FROM outbox_cdc.outbox_audit_mark", xid);
                 });
     }
 
     List<String> findings(String state) throws SQLException {
-        return Sql.texts(own.database, "SELECT event_id FROM outbox_audit_event WHERE state = ?", state);
+        return Sql.texts(own.database, "SELECT event_id FROM outbox_cdc.outbox_audit_event WHERE state = ?", state);
     }
 
     /** Runs retention until it has passed all rows so far, or is suspended. */
@@ -158,11 +159,11 @@ final class RoutinePipeline implements AutoCloseable {
                     if (Sql.isTrue(own.database, "outbox_slots_behind(NULL) IS NULL")) {
                         awaitDelivery();
                     }
-                    own.execute("CALL outbox_maintain()");
+                    own.execute("CALL outbox_cdc.outbox_maintain()");
                     return own.layout == Layout.PARTITIONED
                             || Sql.isTrue(
                                     own.database,
-                                    "SELECT outbox_slots_behind(NULL) IS NOT NULL OR confirmed_before > ? FROM outbox_retention_mark",
+                                    "SELECT outbox_cdc.outbox_slots_behind(NULL) IS NOT NULL OR confirmed_before > ? FROM outbox_cdc.outbox_retention_mark",
                                     xid);
                 });
     }

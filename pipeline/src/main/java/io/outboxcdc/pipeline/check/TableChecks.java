@@ -75,7 +75,8 @@ final class TableChecks {
     private static String revoke(CatalogTable table, boolean shipped, String roles) {
         return "First make sure that the application has "
                 + (shipped ? "the outbox's writer role" : "a grant of its own")
-                + ". A backup role needs its access. If another's is unintended: REVOKE ALL ON " + Findings.sql(table.id()) + " FROM "
+                + ". A backup role needs its access. If another's is unintended: REVOKE ALL ON "
+                + Findings.sql(table.id()) + " FROM "
                 + (shipped ? roles : "PUBLIC") + ";";
     }
 }

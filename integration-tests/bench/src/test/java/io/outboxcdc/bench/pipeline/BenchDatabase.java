@@ -129,7 +129,7 @@ record BenchDatabase(PostgresAddress address) {
      */
     void register(String slot, String publication) throws SQLException {
         execute("""
-                INSERT INTO outbox_slot (slot_name, publication_name, registered_lsn)
+                INSERT INTO outbox_cdc.outbox_slot (slot_name, publication_name, registered_lsn)
                 SELECT slot_name, '%s', confirmed_flush_lsn FROM pg_replication_slots WHERE slot_name = '%s'
                 """.formatted(publication, slot));
     }
@@ -155,7 +155,7 @@ record BenchDatabase(PostgresAddress address) {
                         PERFORM pg_sleep(0.02);
                     END LOOP;
                     PERFORM pg_drop_replication_slot('%1$s');
-                    DELETE FROM outbox_slot WHERE slot_name = '%1$s';
+                    DELETE FROM outbox_cdc.outbox_slot WHERE slot_name = '%1$s';
                 END $$""".formatted(slot));
     }
 }

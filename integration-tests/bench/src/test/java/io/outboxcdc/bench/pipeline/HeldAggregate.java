@@ -12,7 +12,7 @@ import java.util.function.Consumer;
 record HeldAggregate(Trial trial, ConnectClient connect, Consumer<String> progress) {
 
     /** Estimates the stored events from their entry numbers. Counting the rows would compete with the worker. */
-    private static final String STORED = "SELECT coalesce(max(entry) - min(entry) + 1, 0) FROM outbox_held";
+    private static final String STORED = "SELECT coalesce(max(entry) - min(entry) + 1, 0) FROM outbox_cdc.outbox_held";
 
     private static final long COUNT_INTERVAL_MILLIS = 2000;
 
@@ -43,7 +43,7 @@ record HeldAggregate(Trial trial, ConnectClient connect, Consumer<String> progre
                 progress.accept("held: " + waiting + " of " + events + " events");
             }
         }
-        waiting = Long.parseLong(trial.database().text("SELECT count(*) FROM outbox_waiting"));
+        waiting = Long.parseLong(trial.database().text("SELECT count(*) FROM outbox_cdc.outbox_waiting"));
         if (waiting != events) {
             throw new StackException("outbox_waiting has " + waiting + " of " + events
                     + " events. Check the free disk space, and rerun with --work-folder to keep the logs.");
