@@ -34,6 +34,33 @@ record HoldReaderRow(
         session.execute(update, firstStep, startLsn, committedStep, version, undoneAfter, undoneBefore);
     }
 
+    /** The next stream, while steps that were sent still await their commit. */
+    HoldReaderRow reconnected(long first, long lsn, long committed) {
+        return new HoldReaderRow(first, lsn, committed, version, undoneAfter, undoneBefore);
+    }
+
+    /** The next stream, if no step awaits its commit. The whole table then counts as committed, so that no later start undoes a row. */
+    HoldReaderRow restarted(long first, long lsn) {
+        return reconnected(first, lsn, first);
+    }
+
+    HoldReaderRow writtenIf(boolean changed) {
+        return changed
+                ? new HoldReaderRow(firstStep, startLsn, committedStep, version + 1, undoneAfter, undoneBefore)
+                : this;
+    }
+
+    /** Records that the earlier streams' later steps were undone, because a frozen worker can still store an offset for them. */
+    HoldReaderRow withUndoneAfter(long step) {
+        return new HoldReaderRow(firstStep, startLsn, committedStep, version, step, firstStep);
+    }
+
+    /** Begins the undone range no later than the stored offset's step, so that an older step is never valid. */
+    HoldReaderRow voidingStepsAfter(long step) {
+        return new HoldReaderRow(
+                firstStep, startLsn, committedStep, version, Math.min(undoneAfter, step), undoneBefore);
+    }
+
     /** Whether a new stream from {@code lsn} starts where this one did, and so reads its events again. */
     boolean isRepeatedFrom(long lsn) {
         boolean slotStillAtCreation = startLsn == 0 && committedStep == firstStep; // no step committed since

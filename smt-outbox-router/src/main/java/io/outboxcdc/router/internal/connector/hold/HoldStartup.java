@@ -59,31 +59,31 @@ record HoldStartup(HoldSession session, StreamSettings settings) {
         boolean readsAgain = resumesAtOffset || previous.isRepeatedFrom(start.position());
         boolean undone = undoAfter(settings.slot(), sentStep, readsAgain && !keepsRows ? ALL_ROWS : ONLY_COPIES);
 
-        // If no sent step awaits its commit, the whole table counts as committed, so that no later start undoes a row.
-        // Only then can rows be adopted, because their steps are another slot's and say nothing about this offset.
-        boolean settled = sentStep == committedStep;
-        boolean adopted = settled && adoptFromFormerSlots();
-        long firstStep = Math.max(previous.firstStep(), Math.max(sentStep, highestAddedStep())) + STREAM_GAP;
-
-        // Record the undo, because a frozen worker can still store an offset for it. An unsettled start undoes only
-        // its own task's unsent steps. The range begins no later than the offset, so that an older step is never valid.
-        boolean recordsUndo = undone && settled;
-        long undoneAfter = recordsUndo ? sentStep : previous.undoneAfter();
-        HoldReaderRow next = new HoldReaderRow(
-                firstStep,
-                start.position(),
-                settled ? firstStep : committedStep,
-                previous.version() + (undone || adopted ? 1 : 0),
-                settled && offset.isPresent() ? Math.min(undoneAfter, offsetStep) : undoneAfter,
-                recordsUndo ? firstStep : previous.undoneBefore());
+        HoldReaderRow next;
+        if (sentStep > committedStep) {
+            // This undid only the task's own unsent steps, which no offset can cover.
+            next = previous.reconnected(stepAfter(previous, sentStep), start.position(), committedStep)
+                    .writtenIf(undone);
+        } else {
+            // Only now can rows be adopted, because their steps are another slot's and say nothing about this offset.
+            boolean adopted = adoptFromFormerSlots();
+            next = previous.restarted(stepAfter(previous, sentStep), start.position())
+                    .writtenIf(undone || adopted);
+            if (undone) {
+                next = next.withUndoneAfter(sentStep);
+            }
+            if (offset.isPresent()) {
+                next = next.voidingStepsAfter(offsetStep);
+            }
+        }
         next.store(session);
         if (next.version() == previous.version()) {
             // No offset depends on this start. A synchronous standby may be down, or be this very connector.
             session.list("SELECT set_config('synchronous_commit', 'local', true)", row -> true);
         }
-        session.claimed(firstStep, next.version());
+        session.claimed(next.firstStep(), next.version());
         new HoldDecisions(session).apply();
-        return Optional.of(new Result(firstStep, next.committedStep(), HeldAggregates.load(session)));
+        return Optional.of(new Result(next.firstStep(), next.committedStep(), HeldAggregates.load(session)));
     }
 
     private void finalizeUpTo(String slot, long step) throws SQLException {
@@ -112,8 +112,10 @@ record HoldStartup(HoldSession session, StreamSettings settings) {
         return adopted > 0;
     }
 
-    private long highestAddedStep() throws SQLException {
-        return session.list("SELECT max(added_step) FROM {held} WHERE slot_name = {slot}", row -> row.getLong(1))
+    /** The new stream's first step. */
+    private long stepAfter(HoldReaderRow previous, long sentStep) throws SQLException {
+        long added = session.list("SELECT max(added_step) FROM {held} WHERE slot_name = {slot}", row -> row.getLong(1))
                 .get(0);
+        return Math.max(previous.firstStep(), Math.max(sentStep, added)) + STREAM_GAP;
     }
 }

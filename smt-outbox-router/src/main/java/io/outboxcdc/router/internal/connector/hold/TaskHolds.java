@@ -33,6 +33,26 @@ public final class TaskHolds {
         List<SourceRecord> read() throws InterruptedException;
     }
 
+    private enum HoldMode {
+        /** The task neither holds nor has held. */
+        OFF,
+        /** It does not hold, but an earlier task may have, so the tables must be aligned, and turn out empty. */
+        FORMERLY_ON,
+        ON;
+
+        static HoldMode of(HoldOptions options, Optional<InstalledHolds> installed, boolean offsetHasStep) {
+            boolean canHold = options.router().isPresent();
+            if (installed.isEmpty()) {
+                return OFF;
+            }
+            InstalledHolds tables = installed.get();
+            if (canHold && (options.option().isPresent() || tables.writable() || tables.mayHaveEvents())) {
+                return ON;
+            }
+            return tables.mayHaveEvents() || (tables.writable() && offsetHasStep) ? FORMERLY_ON : OFF;
+        }
+    }
+
     private volatile Optional<HoldingStream> stream = Optional.empty();
     private Optional<String> lacked = Optional.of("a snapshot.mode that streams");
 
@@ -52,19 +72,12 @@ public final class TaskHolds {
         Optional<HoldPosition> offset = HoldPosition.of(start.stored());
         long writes = offset.map(HoldPosition::version).orElse(0L);
         Optional<InstalledHolds> installed = InstalledHolds.find(settings, writes);
-        // The default continues without the tables only if no event can be waiting in them.
-        boolean required = options.option().isPresent();
-        if (installed.isEmpty()
-                && (required || (writes > 0 && options.unsetOption().isPresent()))) {
-            throw new ConnectException(TaskCode.HOLD_TABLES_MISSING.message(
-                    "The task cannot find the table <outbox>_held of sql/55_holds.sql, which table.include.list must"
-                            + " not match. Run: " + install(settings)));
+        if (installed.isEmpty()) {
+            requireOptional(settings, options, writes);
         }
-        boolean writable = installed.filter(InstalledHolds::writable).isPresent();
-        boolean mayHaveEvents = installed.filter(InstalledHolds::mayHaveEvents).isPresent();
-        Optional<Settings> router = options.router().filter(wanted -> required || writable || mayHaveEvents);
-        lacked = router.isPresent() ? Optional.empty() : Optional.of(needs(settings, options, writable));
-        if (router.isEmpty() && !mayHaveEvents && !(writable && offset.isPresent())) {
+        HoldMode mode = HoldMode.of(options, installed, offset.isPresent());
+        lacked = mode == HoldMode.ON ? Optional.empty() : Optional.of(needs(settings, options, installed));
+        if (mode == HoldMode.OFF) {
             stream = Optional.empty();
             return true;
         }
@@ -81,22 +94,39 @@ public final class TaskHolds {
             if (aligned.isEmpty()) {
                 return false;
             }
-            int held = aligned.get().held().size();
-            if (router.isEmpty() && held > 0) {
-                throw new ConnectException(
-                        TaskCode.HOLDS_REMAIN.message(
-                                "Slot " + settings.slot() + " holds the events of " + held
-                                        + " aggregates. Set the router's on.invalid.event to hold until their dead letters are resolved."));
+            if (mode == HoldMode.ON) {
+                Settings router = options.router().orElseThrow();
+                stream = Optional.of(new HoldingStream(
+                        router, options.routerInput().orElseThrow(), catalog, session, aligned.get()));
+            } else {
+                requireNoneHeld(settings, aligned.get().held().size());
+                stream = Optional.empty();
             }
-            stream = router.map(holding ->
-                    new HoldingStream(holding, options.routerInput().orElseThrow(), catalog, session, aligned.get()));
             return true;
         }
     }
 
-    private static String needs(StreamSettings settings, HoldOptions options, boolean writable) {
+    /** The default continues without the tables only if no event can be waiting in them. */
+    private static void requireOptional(StreamSettings settings, HoldOptions options, long writes) {
+        if (options.option().isPresent() || (writes > 0 && options.unsetOption().isPresent())) {
+            throw new ConnectException(TaskCode.HOLD_TABLES_MISSING.message(
+                    "The task cannot find the table <outbox>_held of sql/55_holds.sql, which table.include.list must"
+                            + " not match. Run: " + install(settings)));
+        }
+    }
+
+    private static void requireNoneHeld(StreamSettings settings, int held) {
+        if (held > 0) {
+            throw new ConnectException(
+                    TaskCode.HOLDS_REMAIN.message(
+                            "Slot " + settings.slot() + " holds the events of " + held
+                                    + " aggregates. Set the router's on.invalid.event to hold until their dead letters are resolved."));
+        }
+    }
+
+    private static String needs(StreamSettings settings, HoldOptions options, Optional<InstalledHolds> installed) {
         List<String> needs = new ArrayList<>(options.needsOfDefault());
-        if (!writable) {
+        if (installed.filter(InstalledHolds::writable).isEmpty()) {
             needs.add("a primary server, with the tables and grants of: " + install(settings));
         }
         return String.join("; and ", needs);
