@@ -6,18 +6,24 @@ import io.outboxcdc.it.fixture.ConnectCalls;
 import io.outboxcdc.it.fixture.ConnectorVariant;
 import io.outboxcdc.it.fixture.ConvertedOutbox;
 import io.outboxcdc.it.fixture.DocumentedBlocks;
+import io.outboxcdc.it.fixture.LoggedProcess;
+import io.outboxcdc.it.fixture.OutboxRow;
 import io.outboxcdc.it.fixture.OutboxTable;
 import io.outboxcdc.it.fixture.Outboxctl;
+import io.outboxcdc.it.fixture.Prerequisite;
 import io.outboxcdc.it.fixture.Releases;
 import io.outboxcdc.it.fixture.RequiresProgram;
 import io.outboxcdc.it.fixture.SecuredPipeline;
 import io.outboxcdc.it.fixture.SharedPipeline;
+import io.outboxcdc.it.fixture.TestHome;
 import io.outboxcdc.it.fixture.TestStacks;
 import io.outboxcdc.it.fixture.Topics;
 import io.outboxcdc.it.fixture.WorkerMetrics;
 import io.outboxcdc.pipeline.connect.ConnectClient;
 import io.outboxcdc.pipeline.connect.ReportedState;
+import io.outboxcdc.pipeline.connect.file.ShippedConnector;
 import io.outboxcdc.router.SecretFileProvider;
+import io.outboxcdc.stack.LocalStack;
 import io.outboxcdc.stack.OutboxPipeline;
 import io.outboxcdc.stack.StackOptions;
 import org.junit.jupiter.api.AfterAll;
@@ -53,6 +59,8 @@ class SupportedVersionsIT {
 
     private static final Duration SOON = Duration.ofSeconds(90);
     private static final String PROVIDER = "config.providers.file.class";
+    private static final String DEBIANS_JAVA_17 =
+            "/usr/lib/jvm/java-17-openjdk-" + (System.getProperty("os.arch").equals("amd64") ? "amd64" : "arm64");
     private static final int INVALID_ROW = 550;
     private static final List<String> EVENTS = IntStream.rangeClosed(0, 1_000)
             .filter(row -> row != INVALID_ROW)
@@ -89,6 +97,46 @@ class SupportedVersionsIT {
     @Tag("ci")
     void theArchiveRunsOnTheOldestConnect() throws Exception {
         theConnectorResumesInsideATransaction("3.7.2", Releases.CURRENT);
+    }
+
+    @Test
+    @Tag("ci")
+    void aWorkerOnJava17DeliversAndHolds() throws Exception {
+        Path java = Path.of(System.getenv().getOrDefault("JAVA17_HOME", DEBIANS_JAVA_17), "bin", "java");
+        Prerequisite.require(Files.isExecutable(java), "There is no " + java + ". Set JAVA17_HOME.");
+        prepare("4.4.0", Releases.CURRENT);
+        LocalStack stack = pipeline.stack();
+        OutboxTable outbox = new OutboxTable(stack.postgres());
+        stack.connectProcess().stop();
+
+        try (LoggedProcess worker = LoggedProcess.start(
+                        home,
+                        Map.of(
+                                "OUTBOX_DB_HOST", stack.postgres().host(),
+                                "OUTBOX_DB_PORT",
+                                        Integer.toString(stack.postgres().port()),
+                                "OUTBOX_DB_NAME", stack.postgres().database(),
+                                "OUTBOX_DB_USER", LocalStack.CDC_USER,
+                                "OUTBOX_DB_PASSWORD", stack.cdcPassword()),
+                        java.toString(),
+                        "-Xmx512m",
+                        "-cp",
+                        installation.connectClassPath(),
+                        "org.apache.kafka.connect.cli.ConnectDistributed",
+                        stack.workFolder().resolve("connect/worker.properties").toString());
+                Topics topics = new Topics(stack.bootstrapServers())) {
+            worker.awaitUntil(connect()::isReady);
+            connect().put("outbox", ConnectorVariant.json(ShippedConnector.withVariables(TestHome.path(), "OUTBOX_")));
+            UUID letter = outbox.insertUnchecked(OutboxRow.of("order").headers("[]"));
+            outbox.insert(OutboxRow.of("order"));
+
+            topics.await("outbox.event.invoice", outbox.insert(OutboxRow.of("invoice")), SOON);
+
+            assertThat(topics.idsOf("outbox.dead-letter")).contains(letter);
+            assertThat(outbox.number("SELECT count(*) FROM outbox_waiting WHERE aggregate_type = 'order'"))
+                    .isEqualTo(2);
+            connect().delete("outbox");
+        }
     }
 
     @Test

@@ -33,6 +33,11 @@ public record WorkerInstallation(Path home) {
         return installation;
     }
 
+    /** For a worker that the test starts itself. */
+    public String connectClassPath() {
+        return home.resolve(RUNTIME).resolve("connect") + "/*";
+    }
+
     void installEarlier(Software software) throws IOException {
         install(software, software.earlier);
     }
