@@ -60,7 +60,7 @@ class StoredPipelineIT extends OnSharedPipeline {
         }
         outbox.execute("""
                 SELECT pg_drop_replication_slot('outbox'); DROP PUBLICATION outbox;
-                DROP SCHEMA public CASCADE; CREATE SCHEMA public; GRANT USAGE ON SCHEMA public TO PUBLIC""");
+                DROP SCHEMA public, outbox_cdc CASCADE; CREATE SCHEMA public; GRANT USAGE ON SCHEMA public TO PUBLIC""");
         release.restore("database", outbox);
         // As the manual says for a restore. A recovery list cannot survive one, and StoredListIT reads it.
         outbox.execute("DELETE FROM outbox_slot" + (release.minor() >= 6 ? "; DELETE FROM outbox_recovery" : ""));

@@ -359,7 +359,7 @@ class VerifyIT extends VerifiedPipeline {
             Outboxctl hidden = start(url + "reader");
             assertThat(hidden.awaitExit(RUN)).isEqualTo(NOT_CHECKED);
             assertThat(hidden.errors())
-                    .contains("GRANT SELECT ON outbox_cdc.outbox_partition, outbox_cdc.outbox_slot TO reader;");
+                    .contains("GRANT SELECT ON public.outbox_partition, public.outbox_slot TO reader;");
 
             Outboxctl noJson = start(url + "postgres", "--order-by", "payload:/version");
             assertThat(noJson.awaitExit(RUN)).isEqualTo(NOT_CHECKED);
