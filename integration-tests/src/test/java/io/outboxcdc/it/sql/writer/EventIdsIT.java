@@ -1,5 +1,8 @@
 package io.outboxcdc.it.sql.writer;
 
+import java.nio.file.Path;
+import java.nio.file.FileSystems;
+import java.nio.file.FileSystem;
 import io.outboxcdc.it.sql.fixture.EachPostgresVersion;
 import io.outboxcdc.it.sql.fixture.PostgresVersion;
 import io.outboxcdc.it.sql.fixture.TestDatabase;
@@ -48,7 +51,9 @@ class EventIdsIT extends EachPostgresVersion {
     @Test
     void anUpgradeInTheMiddleOfAMoveToPartitionsChangesBothTables() throws Exception {
         database.install(SchemaUpgradeIT.released("0.11.0"));
-        migrate("outbox_to_partitions_1_prepare.sql");
+        try (FileSystem zip = FileSystems.newFileSystem(Path.of("src/test/resources/released-sql-0.11.0.zip"))) {
+            database.run(Files.readString(zip.getPath("sql/migrations/outbox_to_partitions_1_prepare.sql")));
+        }
 
         database.apply();
         assertTimeOrdered(INSERT);
