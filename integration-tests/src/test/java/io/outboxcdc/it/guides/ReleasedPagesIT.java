@@ -35,9 +35,9 @@ class ReleasedPagesIT extends SharedServers {
         restartMonitor(startMonitor);
 
         use(TestHome.path());
-        terminal.type("./outboxctl schema apply");
         terminal.type(installPlugin);
         restartWorker();
+        terminal.type("./outboxctl schema apply");
         restartMonitor(startMonitor);
 
         terminal.type(block("schema apply"));

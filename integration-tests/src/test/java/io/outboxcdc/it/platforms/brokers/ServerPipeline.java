@@ -157,7 +157,7 @@ final class ServerPipeline implements AutoCloseable {
     }
 
     Connection connect() throws SQLException {
-        return DriverManager.getConnection(url + "&currentSchema=%22Shop%22");
+        return DriverManager.getConnection(url + "&currentSchema=%22Shop%22,%22outbox_cdc_Shop%22");
     }
 
     /** Returns the first column of the result, if there is one. */

@@ -29,11 +29,13 @@ class ServerUpgradeIT {
             pipeline.write(1, 3, EVERY_THIRD_INVALID);
             pipeline.deliver();
 
-            pipeline.outboxctl(0, "schema apply");
             pipeline.write(4, 6, EVERY_THIRD_INVALID);
             pipeline.deliver();
+
             pipeline.killEngine();
             pipeline.write(7, 9, EVERY_THIRD_INVALID);
+            pipeline.outboxctl(0, "schema apply");
+            pipeline.configure(file -> file.replace("\"Shop\".outbox_server_offset", "\"outbox_cdc_Shop\".outbox_server_offset"));
             pipeline.useRouter(TestHome.path());
             pipeline.deliver();
 
