@@ -2,10 +2,13 @@ package io.outboxcdc.monitor;
 
 import io.outboxcdc.health.alert.AlertRule;
 import io.outboxcdc.health.sample.HealthSample;
+import io.outboxcdc.health.state.RecoveryAdvice;
 import io.outboxcdc.health.state.SampleBuilder;
 import io.outboxcdc.pipeline.postgres.slot.ServiceReport;
 import io.outboxcdc.sql.internal.task.TaskReason;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
 
 import java.time.Duration;
 import java.util.Map;
@@ -37,6 +40,20 @@ class AlertAdviceTest {
                     .contains("SLOT_LOST", "Wait for the unattended recovery")
                     .doesNotContain("slot recover", "has not failed");
         }
+    }
+
+    @ParameterizedTest
+    @CsvSource({"WATCHING, slot recover", "WAITING, slot recover", "RECOVERING, Wait for"})
+    void nobodyIsToldToWaitForAServiceThatLeavesAStoppedConnectorAlone(ServiceReport.Activity activity, String step) {
+        SampleBuilder stopped = healthy()
+                .inactive()
+                .walStatus("lost")
+                .registered(0)
+                .connector("STOPPED", "RUNNING")
+                .recoveryService(Optional.of(new ServiceReport(activity, "")));
+
+        assertThat(RecoveryAdvice.or("Run outboxctl slot recover.", stopped.build()))
+                .contains(step);
     }
 
     @Test

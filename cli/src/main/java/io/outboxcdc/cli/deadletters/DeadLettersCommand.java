@@ -110,6 +110,10 @@ public final class DeadLettersCommand {
             limit.sayOmitted(output, letters.size(), matched.get());
             output.say("Unresolved dead letters " + source.scope() + ": " + unresolved);
             reasons.forEach((reason, count) -> output.say("  " + reason + ": " + count));
+            if (unresolved > 0) {
+                output.say(
+                        "To publish one, run outboxctl deadletters redrive with its id. Correct a wrong column with --set.");
+            }
             output.put("other_tables", otherTables);
             if (!otherTables.isEmpty()) {
                 output.say("Skipped the letters of other tables: " + String.join(", ", otherTables) + ".");

@@ -77,7 +77,7 @@ public final class VerifyReport implements FindingSink {
         result.notes().forEach(note -> out.println("note: " + TerminalText.line(note)));
         if (abandoned.isEmpty() && result.tally().count(Kind.UNKNOWN) > 0) {
             out.println(
-                    "Unknown events have no row. Either it was deleted, as by retention, or a failover or restore lost"
+                    "Unknown events have no row. Either it was deleted, as by retention, another database wrote to the topic, or a failover or restore lost"
                             + " its transaction: docs/how-to/recover-and-fail-over.md#after-a-failover");
         }
         out.println(

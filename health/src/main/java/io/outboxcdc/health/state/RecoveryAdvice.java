@@ -25,6 +25,10 @@ public final class RecoveryAdvice {
                     + ". To replay the remaining events, run outboxctl slot recover "
                     + sample.expected().slot() + " --accept-loss.";
         }
+        if (sample.reported().isHalted() && !isRunning(sample)) {
+            // A service leaves a connector alone that an operator has stopped or paused.
+            return manual;
+        }
         Optional<String> unattended = service(sample).map(service -> switch (service.activity()) {
             case RECOVERING -> "Wait for the unattended recovery, which is running.";
             case WATCHING ->
