@@ -7,8 +7,11 @@ import io.outboxcdc.sql.PipelineNames;
 import io.outboxcdc.sql.SqlScripts;
 import io.outboxcdc.sql.TableName;
 import org.junit.jupiter.api.BeforeAll;
+import org.junit.jupiter.api.MethodOrderer;
+import org.junit.jupiter.api.Order;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.TestMethodOrder;
 
 import java.sql.Connection;
 import java.sql.SQLException;
@@ -19,6 +22,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 /** Commands work on the connector's outbox, {@code billing.outbox}, although {@code public.outbox} exists. Topics have no prefix. */
 @Tag("full")
+@TestMethodOrder(MethodOrderer.OrderAnnotation.class)
 class ConnectorTablesIT extends OperatedPipeline {
     private static final String BILLING = " --connector=billing";
     private static final String SLOT = "billing_outbox";
@@ -94,6 +98,7 @@ class ConnectorTablesIT extends OperatedPipeline {
     }
 
     @Test
+    @Order(Integer.MAX_VALUE) // after its deletions, a recovery needs --accept-loss
     void findSaysHowToNameTheTopicOfAnEventWithoutARow() throws Exception {
         UUID id = write("refund");
         topics.await("payment", write("payment"), SOON);
