@@ -1,5 +1,7 @@
 package io.outboxcdc.it.delivery;
 
+import io.outboxcdc.it.fixture.OutboxRow;
+import io.outboxcdc.it.fixture.OutboxTable;
 import io.outboxcdc.it.fixture.SharedPipeline;
 import io.outboxcdc.it.fixture.TestHome;
 import io.outboxcdc.it.fixture.TestKafka;
@@ -11,7 +13,9 @@ import org.apache.kafka.clients.admin.NewTopic;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
+import java.time.Duration;
 import java.util.Map;
+import java.util.Set;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
@@ -58,6 +62,34 @@ class TenTasksIT {
             assertThat(ManyPartitions.countInOrder(topics, backlog::connectorOf))
                     .hasSize(10)
                     .allSatisfy((connector, events) -> assertThat(events).isEqualTo(BACKLOG));
+        }
+    }
+
+    @Test
+    void largeEventsFitTheHeapWithoutAByteLimitInTheFile() throws Exception {
+        SharedPipeline.stopIdle();
+        try (OutboxPipeline pipeline = TestStacks.startWithoutConnector(TestHome.options());
+                Topics topics = new Topics(pipeline.stack().bootstrapServers())) {
+            LocalStack stack = pipeline.stack();
+            OutboxTable outbox = new OutboxTable(stack.postgres());
+            SharedBacklog backlog = new SharedBacklog(stack, 1);
+            Map<String, String> file = GrowingBatchesFaultsIT.settings(stack);
+            assertThat(file).doesNotContainKey("max.queue.size.in.bytes");
+            backlog.deploy(file);
+            topics.await("outbox.event.large", outbox.insert(OutboxRow.of("large")), Duration.ofMinutes(2));
+
+            stack.kafkaProcess().freeze();
+            try {
+                // More than the whole heap, and far fewer than max.queue.size.
+                outbox.execute("INSERT INTO outbox (aggregate_type, aggregate_id, payload)"
+                        + " SELECT 'large', n, to_jsonb(repeat('x', 900000)) FROM generate_series(1, 400) n");
+                backlog.awaitFullQueues();
+            } finally {
+                stack.kafkaProcess().thaw();
+            }
+
+            backlog.awaitDelivery();
+            assertThat(Set.copyOf(topics.idsOf("outbox.event.large"))).hasSize(401);
         }
     }
 }

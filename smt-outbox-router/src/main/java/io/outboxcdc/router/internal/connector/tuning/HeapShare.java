@@ -29,6 +29,10 @@ final class HeapShare implements AutoCloseable {
         open.add(this);
     }
 
+    static long ofAllQueues() {
+        return Runtime.getRuntime().maxMemory() / HEAP_DIVISOR;
+    }
+
     static HeapShare open(long queueLimitBytes) {
         return new HeapShare(OF_WORKER, Runtime.getRuntime().maxMemory(), queueLimitBytes);
     }

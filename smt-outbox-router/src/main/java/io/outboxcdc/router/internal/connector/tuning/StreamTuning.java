@@ -80,8 +80,11 @@ public final class StreamTuning {
         return atLeastOnce ? BatchPause.ofInterval(AT_LEAST_ONCE_INTERVAL) : new TransactionPause();
     }
 
-    /** Completes a task's settings if the user has not chosen an interval. */
+    /** Completes a task's settings with an interval and a limit on the queue's bytes, unless the user has chosen them. */
     public static void addDefaults(Map<String, String> settings) {
+        // Without a limit, Debezium does not weigh its records, and so the task's share of the heap would not apply.
+        settings.putIfAbsent(
+                CommonConnectorConfig.MAX_QUEUE_SIZE_IN_BYTES.name(), Long.toString(HeapShare.ofAllQueues()));
         if (settings.putIfAbsent(CommonConnectorConfig.POLL_INTERVAL_MS.name(), UNTUNED_INTERVAL_MILLIS) == null) {
             settings.put(PACED, "true");
         }
