@@ -35,7 +35,8 @@ class ServerUpgradeIT {
             pipeline.killEngine();
             pipeline.write(7, 9, EVERY_THIRD_INVALID);
             pipeline.outboxctl(0, "schema apply");
-            pipeline.configure(file -> file.replace("\"Shop\".outbox_server_offset", "\"outbox_cdc_Shop\".outbox_server_offset"));
+            pipeline.configure(
+                    file -> file.replace("\"Shop\".outbox_server_offset", "\"outbox_cdc_Shop\".outbox_server_offset"));
             pipeline.useRouter(TestHome.path());
             pipeline.deliver();
 
