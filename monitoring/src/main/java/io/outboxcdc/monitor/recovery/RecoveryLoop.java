@@ -147,14 +147,18 @@ final class RecoveryLoop {
                 .allMatch(shard -> healthSample
                         .get()
                         .slot(shard.database(), shard.slot())
-                        .filter(RecoveryLoop::awaitsConnector)
+                        .filter(slot -> awaitsConnector(
+                                slot.observation(), slot.finding().state()))
                         .isPresent());
     }
 
-    private static boolean awaitsConnector(SlotStatus slot) {
-        Observation seen = slot.observation();
+    static boolean awaitsConnector(Observation seen, SlotState slot) {
+        // While everything starts at once, a sample of the database can time out.
+        if (seen.server().value().isEmpty()) {
+            return true;
+        }
         return seen.slot().isPresent()
-                && slot.finding().state().impact() != SlotState.Impact.SKIPS_EVENTS
+                && slot.impact() != SlotState.Impact.SKIPS_EVENTS
                 && seen.connectorFacts()
                         .map(ConnectorFacts::reported)
                         .filter(state ->
