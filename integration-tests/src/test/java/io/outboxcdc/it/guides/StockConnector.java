@@ -39,12 +39,18 @@ record StockConnector(LocalStack stack, Path home, Map<String, String> settings)
             "INSERT INTO events VALUES (gen_random_uuid(), '%s', %s, 'Placed', %s) RETURNING id";
 
     static StockConnector start(LocalStack stack, Path home) throws IOException, SQLException {
+        return start(stack, home, Map.of());
+    }
+
+    static StockConnector start(LocalStack stack, Path home, Map<String, String> changes)
+            throws IOException, SQLException {
         PostgresAddress db = stack.postgres();
         OutboxTable database = new OutboxTable(db);
         database.execute(
                 "CREATE TABLE events (id uuid PRIMARY KEY, aggregatetype text, aggregateid text NOT NULL, type text, payload text)");
         Map<String, String> settings = new HashMap<>(ConnectorVariant.settings(
                 STOCK.formatted(db.host(), db.port(), db.database(), db.user(), db.password())));
+        settings.putAll(changes);
         stack.connect().put("shop", ConnectorVariant.json(settings));
         return new StockConnector(stack, home, settings);
     }
