@@ -189,7 +189,7 @@ class ReadmeToProductionIT extends SharedServers {
         assertThat(terminal.type(read)).isEqualTo(before);
     }
 
-    /** The README's table. */
+    /** The table of docs/how-to/install.md#add-a-second-service. */
     private static String asBilling(String text) {
         return text.replace("--name outbox", "--name billing")
                 .replace("name\": \"outbox\"", "name\": \"billing\"")
