@@ -32,7 +32,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
 /** {@code outboxctl deploy} refuses a connector that would lose events, and reports one that does not deliver. */
-@Tag("ci")
+@Tag("full")
 class DeployCommandIT extends OnSharedPipeline {
 
     private static final Duration SOON = Duration.ofMinutes(5);

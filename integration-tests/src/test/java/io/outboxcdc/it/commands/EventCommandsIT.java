@@ -20,7 +20,7 @@ import java.util.UUID;
 import static org.assertj.core.api.Assertions.assertThat;
 
 /** {@code find}, {@code tail} and {@code replay} on a running pipeline. */
-@Tag("ci")
+@Tag("full")
 class EventCommandsIT extends OperatedPipeline {
     @BeforeAll
     static void deploy() {

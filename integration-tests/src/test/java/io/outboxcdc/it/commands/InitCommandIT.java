@@ -29,7 +29,7 @@ import java.util.stream.Stream;
 import static org.assertj.core.api.Assertions.assertThat;
 
 /** The files that init writes. Needs no stack. */
-@Tag("ci")
+@Tag("full")
 public class InitCommandIT {
 
     @Test

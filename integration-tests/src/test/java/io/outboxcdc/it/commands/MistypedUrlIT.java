@@ -16,7 +16,7 @@ import static org.assertj.core.api.Assertions.assertThat;
  * A mistyped URL never shows its password. The command runs in its own process, because the driver bypasses the
  * command's streams.
  */
-@Tag("ci")
+@Tag("full")
 class MistypedUrlIT {
 
     @ParameterizedTest

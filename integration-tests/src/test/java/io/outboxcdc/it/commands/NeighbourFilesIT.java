@@ -19,7 +19,7 @@ import java.util.stream.Stream;
 import static org.assertj.core.api.Assertions.assertThat;
 
 /** Generated and shipped files take nothing away from the other users of a worker or a database server. Needs no stack. */
-@Tag("ci")
+@Tag("full")
 class NeighbourFilesIT {
 
     private static final String PAGE = "docs/how-to/tls-and-kubernetes.md#generated-files";

@@ -34,7 +34,7 @@ class NeighboursIT {
     private static final String TEN_MINUTES = "600000";
 
     @Test
-    @Tag("ci")
+    @Tag("full")
     void eventsFlowAndTheSlotAdvancesWhileAForeignTransactionIsOpenInTheOffsetsTopic() throws Exception {
         try (SharedPipeline pipeline = SharedPipeline.start()) {
             assertFlowBesideAnOpenTransaction(pipeline.stack(), "outbox", "1");

@@ -84,7 +84,7 @@ class OutboxctlIT {
     }
 
     @Test
-    @Tag("ci")
+    @Tag("full")
     void upPrintsWhereEverythingIsAndEndsCleanOnSigterm() throws Exception {
         Outboxctl up = Outboxctl.start("up");
 
@@ -144,7 +144,7 @@ class OutboxctlIT {
     }
 
     @Test
-    @Tag("ci")
+    @Tag("full")
     void ctrlCWhileStartingLeavesNothingRunning() throws Exception {
         Outboxctl up = Outboxctl.start("up");
 
@@ -170,7 +170,7 @@ class OutboxctlIT {
     }
 
     @Test
-    @Tag("ci")
+    @Tag("full")
     void aDatabaseWithoutLogicalDecodingIsNamedWithItsRemedy() throws Exception {
         try (GivenDatabase database = GivenDatabase.start(Map.of("wal_level", "replica"))) {
             Outboxctl demo = Outboxctl.start("demo", "--events", "1", "--exit", "--jdbc-url", database.jdbcUrl());
@@ -183,7 +183,7 @@ class OutboxctlIT {
     }
 
     @Test
-    @Tag("ci")
+    @Tag("full")
     void aMissingOutboxIsNamedWithItsRemedy() throws Exception {
         try (GivenDatabase database = GivenDatabase.start(Map.of("wal_level", "logical"))) {
             Outboxctl up = Outboxctl.start("up", "--jdbc-url", database.jdbcUrl());

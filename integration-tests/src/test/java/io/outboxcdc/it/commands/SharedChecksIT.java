@@ -80,7 +80,6 @@ class SharedChecksIT extends OnSharedPipeline {
             TABLE_NOT_LOGGED          | t1.rest   | ALTER TABLE t1.rest SET UNLOGGED
             PUBLICATION_WITHOUT_TABLE | t2.outbox | ALTER PUBLICATION tenants DROP TABLE t2.outbox
             """)
-    @Tag("ci")
     void bothReportLostEventsAndTheirFixRepairsIt(String code, String object, String fault) throws Exception {
         outbox.execute(fault);
 

@@ -26,7 +26,7 @@ import static com.microsoft.playwright.assertions.PlaywrightAssertions.assertTha
 import static org.assertj.core.api.Assertions.assertThat;
 
 /** The status command and the monitor's page give the same verdict for a live pipeline. */
-@Tag("ci")
+@Tag("full")
 @RequiresProgram("chromium")
 class StatusIT {
     private static final Duration SOON = Duration.ofMinutes(2);

@@ -25,7 +25,7 @@ import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.assertj.core.api.Assertions.assertThat;
 
 /** {@code find} and {@code redrive} read only an event's own topics, unless another topic could change their answer. */
-@Tag("ci")
+@Tag("full")
 class TopicsReadIT extends OperatedPipeline {
     private static final String LETTERS = "outbox.dead-letter";
     private static final String OTHER = "outbox.event.other";

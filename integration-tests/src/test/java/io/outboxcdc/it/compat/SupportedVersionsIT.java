@@ -94,7 +94,7 @@ class SupportedVersionsIT {
     }
 
     @Test
-    @Tag("ci")
+    @Tag("full")
     void theArchiveRunsOnTheOldestConnect() throws Exception {
         theConnectorResumesInsideATransaction("3.7.2", Releases.CURRENT);
     }

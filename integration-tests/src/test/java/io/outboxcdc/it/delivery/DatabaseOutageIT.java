@@ -16,7 +16,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
 /** PostgreSQL refuses new connections while the replication stream stays up. */
-@Tag("ci")
+@Tag("full")
 class DatabaseOutageIT extends OperatedPipeline {
     @BeforeAll
     static void deploy() throws SQLException {

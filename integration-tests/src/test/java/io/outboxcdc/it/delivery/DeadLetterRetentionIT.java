@@ -31,7 +31,6 @@ class DeadLetterRetentionIT extends OperatedPipeline {
     }
 
     @Test
-    @Tag("ci")
     void aNewTopicKeepsItsDeadLettersWithNoLineInTheFile() throws Exception {
         ConvertedOutbox own = outbox("plain").start("jsonb", DEAD_LETTER);
 
@@ -44,7 +43,6 @@ class DeadLetterRetentionIT extends OperatedPipeline {
     }
 
     @Test
-    @Tag("ci")
     void underDebeziumsClassTheRouterCreatesATopicThatKeepsItsDeadLetters() throws Exception {
         ConvertedOutbox own = underDebeziumsClass(outbox("stock"));
 

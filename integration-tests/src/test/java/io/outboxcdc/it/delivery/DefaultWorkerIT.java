@@ -99,7 +99,7 @@ class DefaultWorkerIT {
 
     /** The first interval is as long as any other, so the test ends with the first stored offset. */
     @Test
-    @Tag("ci")
+    @Tag("full")
     @Order(1)
     void flowingEventsRaiseNoAlarmWhileTheSlotWaitsForTheFlush() throws Exception {
         Outboxctl status = status();

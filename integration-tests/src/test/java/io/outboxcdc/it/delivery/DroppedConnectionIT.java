@@ -19,7 +19,6 @@ import static org.awaitility.Awaitility.await;
 class DroppedConnectionIT extends OperatedPipeline {
 
     @Test
-    @Tag("ci")
     void theTaskReplacesItsOrdinaryConnection() throws Exception {
         assertReconnects("Debezium General");
     }

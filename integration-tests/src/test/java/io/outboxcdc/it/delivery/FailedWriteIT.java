@@ -143,7 +143,6 @@ class FailedWriteIT {
     }
 
     @Test
-    @Tag("ci")
     void debeziumsOwnConnectorClassKeepsTheOrderToo() throws Exception {
         List<UUID> written = writeFiftyWithALargeFifth(100_000, "50000");
         deploy(Map.of("connector.class", "io.debezium.connector.postgresql.PostgresConnector"));
@@ -193,7 +192,6 @@ class FailedWriteIT {
     }
 
     @Test
-    @Tag("ci")
     void connectRefusesAFileWithSeveralRequestsInFlight() {
         String override = "producer.override." + IN_FLIGHT;
         String file = file(Map.of(override, "5", "producer.override.enable.idempotence", "true"));

@@ -122,7 +122,6 @@ class HarmlessOperationsIT extends OperatedPipeline {
 
     @ParameterizedTest
     @ValueSource(strings = {"", STOCK})
-    @Tag("ci")
     void aMisspelledColumnLosesNothingEvenIfErrorsAreTolerated(String settings) throws Exception {
         deploy(settings + " errors.tolerance=all accept.unsafe.settings=errors.tolerance"
                 + " transforms.outbox.table.fields.additional.placement=tenannt:header");
@@ -135,7 +134,6 @@ class HarmlessOperationsIT extends OperatedPipeline {
     }
 
     @Test
-    @Tag("ci")
     void aRowThatCannotBeKeptIsNotSkippedEvenIfErrorsAreTolerated() throws Exception {
         deploy(STOCK + SMALL + " errors.tolerance=all");
         assertFlows();

@@ -21,7 +21,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
 /** The slot passes an event only if its topic, its dead letter or a kept row has all of it. */
-@Tag("ci")
+@Tag("full")
 class IncompleteDeadLetterIT extends OperatedPipeline {
 
     private static final String OVERSIZED = '"' + "x".repeat(1_500_000) + '"';

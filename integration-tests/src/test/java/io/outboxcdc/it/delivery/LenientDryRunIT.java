@@ -22,7 +22,7 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import static org.awaitility.Awaitility.await;
 
 /** The task and the relay create topics on one broker that, like Redpanda, counts its nodes only in the real request. */
-@Tag("ci")
+@Tag("full")
 class LenientDryRunIT extends OnSharedPipeline {
 
     @Test

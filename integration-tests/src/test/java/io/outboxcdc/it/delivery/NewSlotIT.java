@@ -89,7 +89,6 @@ class NewSlotIT extends OperatedPipeline {
     }
 
     @Test
-    @Tag("ci")
     @RequiresProgram("psql")
     void theLinkedStepsMoveARouterWithHolds() throws Exception {
         start();

@@ -21,7 +21,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
 /** Other readers of the database notice nothing of a pipeline, and the commands warn about settings that would disturb them. */
-@Tag("ci")
+@Tag("full")
 class OtherReadersIT extends WatchedRecovery {
 
     private static final String MESSAGES = """

@@ -44,7 +44,7 @@ class StalledTaskIT {
     private static final String AT_LEAST_ONCE = "outbox-connector-at-least-once.json";
 
     @Test
-    @Tag("ci")
+    @Tag("full")
     void aDeletedTopicDoesNotStallTheDefaultPipeline() throws Exception {
         try (SharedPipeline shared = SharedPipeline.startWithoutConnector()) {
             deleteATopicUnderTheTask(shared.pipeline(), ConnectorVariant.shipped(AT_LEAST_ONCE));
@@ -155,7 +155,7 @@ class StalledTaskIT {
     }
 
     @Test
-    @Tag("ci")
+    @Tag("full")
     void aSlotInvalidatedUnderTheTaskFailsIt() throws Exception {
         try (SharedPipeline pipeline = SharedPipeline.start()) {
             OutboxTable outbox = new OutboxTable(pipeline.stack().postgres());

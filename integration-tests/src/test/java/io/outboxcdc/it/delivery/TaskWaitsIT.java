@@ -45,7 +45,6 @@ class TaskWaitsIT extends OperatedPipeline {
     }
 
     @Test
-    @Tag("ci")
     void aStandbyFailsATaskThatHoldsOrHasLostItsSlot() throws Exception {
         try (TestServer primary = TestServer.start(PostgresVersion.PG18, folder.resolve("primary"))) {
             try (Connection connection = primary.connect()) {
@@ -107,7 +106,6 @@ class TaskWaitsIT extends OperatedPipeline {
     }
 
     @Test
-    @Tag("ci")
     void aLoginThatIsRefusedAtAReconnectIsRetriedUntilTheLimit() throws Exception {
         ConvertedOutbox locked =
                 new ConvertedOutbox(pipeline.stack(), topics, "locked").start("jsonb", "server.wait.timeout.ms=3000");

@@ -20,7 +20,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
 /** Delivery continues if a migration drops a column's type while Debezium's query of the columns waits for the migration's lock. */
-@Tag("ci")
+@Tag("full")
 class TypeMigrationIT extends OnSharedPipeline {
     private static final String WRITE_SECOND =
             "INSERT INTO outbox (id, aggregate_type, aggregate_id, payload) VALUES (gen_random_uuid(), 'order', 'a', '2')";

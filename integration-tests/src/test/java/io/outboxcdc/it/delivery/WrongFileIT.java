@@ -98,7 +98,6 @@ class WrongFileIT extends OperatedPipeline {
     }
 
     @ParameterizedTest
-    @Tag("ci")
     @CsvSource({
         "slot.name, MISTYPED_VALUE, outbox",
         "table.include.list, MISTYPED_VALUE, public.outbox",
@@ -118,7 +117,6 @@ class WrongFileIT extends OperatedPipeline {
     }
 
     @Test
-    @Tag("ci")
     void aSlotThatItsUserCreatedIsReadAndItsOffsetSkipsNothingInAnother() throws Exception {
         outbox.execute("SELECT pg_create_logical_replication_slot('second', 'pgoutput')");
         put(settingsWith("slot.name", "second"));

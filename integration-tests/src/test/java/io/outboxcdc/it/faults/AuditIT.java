@@ -46,7 +46,7 @@ class AuditIT {
     Path folder;
 
     @Test
-    @Tag("ci")
+    @Tag("full")
     void skippedEventsAreNamedAndRepaired() throws Exception {
         try (SharedPipeline shared = SharedPipeline.start();
                 AuditedPipeline audited = new AuditedPipeline(shared.stack(), folder)) {

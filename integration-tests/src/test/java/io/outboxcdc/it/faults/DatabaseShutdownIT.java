@@ -32,7 +32,6 @@ class DatabaseShutdownIT extends OperatedPipeline {
     }
 
     @Test
-    @Tag("ci")
     void whilePausedWithAFullQueue() throws Exception {
         assertShutsDownDuringAPause(40_000);
     }

@@ -37,7 +37,6 @@ class KafkaContinuityMatrixIT {
     private static final String OFFSETS = "outbox-connect-offsets";
 
     @Test
-    @Tag("ci")
     void aRestoredBrokerDiskFailsTheTaskAndIsRecovered() throws Exception {
         try (FaultStack stack = FaultStack.start(Profile.EXACTLY_ONCE)) {
             restoreWhileTheWorkerIsStopped(KafkaIncident.on(stack, Profile.EXACTLY_ONCE), 20);

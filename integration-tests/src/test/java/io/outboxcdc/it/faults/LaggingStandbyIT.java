@@ -20,7 +20,7 @@ class LaggingStandbyIT {
     private Path folder;
 
     @Test
-    @Tag("ci")
+    @Tag("full")
     void everyEventOfTheNewPrimaryArrivesExactlyOnce() throws Exception {
         failOver(Profile.EXACTLY_ONCE);
     }

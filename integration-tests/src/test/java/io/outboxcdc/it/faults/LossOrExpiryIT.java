@@ -20,7 +20,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
 /** Without the audit, Kafka loses the end of a topic while no task runs. The rest of the topic has expired. */
-@Tag("ci")
+@Tag("full")
 class LossOrExpiryIT {
     private static final String WRITE =
             "INSERT INTO outbox (id, aggregate_type, aggregate_id, payload) SELECT gen_random_uuid(), 'order', n, '{}' FROM generate_series(1, 10) n";

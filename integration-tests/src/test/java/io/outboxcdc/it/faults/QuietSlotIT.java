@@ -10,7 +10,6 @@ import io.outboxcdc.it.sql.fixture.PostgresVersion;
 import io.outboxcdc.it.sql.fixture.TestServer;
 import io.outboxcdc.stack.OutboxPipeline;
 import io.outboxcdc.stack.PostgresAddress;
-import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -97,7 +96,6 @@ class QuietSlotIT extends PipelineTrials {
     }
 
     @Test
-    @Tag("ci")
     void aCrashThatRewindsTheSlotDuplicatesNothing() throws Exception {
         try (Trial trial = stack.trialWithoutLoad("PostgreSQL SIGKILL while quiet")) {
             FaultStack.write(stack.stack().postgres(), trial, 5);

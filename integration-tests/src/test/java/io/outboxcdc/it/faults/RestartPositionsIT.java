@@ -9,7 +9,6 @@ import io.outboxcdc.it.fixture.ConnectCalls;
 import io.outboxcdc.pipeline.connect.ConnectClient;
 import io.outboxcdc.stack.OutboxPipeline;
 import org.assertj.core.api.SoftAssertions;
-import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.postgresql.PGConnection;
 
@@ -45,13 +44,11 @@ class RestartPositionsIT extends PipelineTrials {
     }
 
     @Test
-    @Tag("ci")
     void fromASampleOfPlacesItDeliversJustWhatFollows() throws Exception {
         restartAtEvery(9);
     }
 
     @Test
-    @Tag("ci")
     void aRestartAfterTheFirstHeartbeatKeepsTheBacklog() throws Exception {
         stop();
         connect().deleteOffsets(OutboxPipeline.CONNECTOR);
@@ -82,7 +79,6 @@ class RestartPositionsIT extends PipelineTrials {
     }
 
     @Test
-    @Tag("ci")
     void transactionsThatAreOpenAtAQuietOffsetAreDelivered() throws Exception {
         connect().resume(OutboxPipeline.CONNECTOR);
         try (Trial trial = stack.trialWithoutLoad("restart at a keepalive");

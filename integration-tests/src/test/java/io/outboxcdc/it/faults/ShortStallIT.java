@@ -9,7 +9,6 @@ import io.outboxcdc.monitor.SlotMonitor;
 import io.outboxcdc.pipeline.postgres.Sql;
 import io.outboxcdc.sql.internal.task.StalledReader;
 import io.outboxcdc.stack.OutboxPipeline;
-import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
@@ -36,7 +35,6 @@ class ShortStallIT extends PipelineTrials {
             Map.of("max.queue.size", "200", "max.batch.size", "100", "errors.max.retries", "0");
 
     @Test
-    @Tag("ci")
     void aPauseInsideATransactionDuplicatesNothing() throws Exception {
         stack.deployAnew(SMALL_QUEUE);
         assertPauseIsHarmless();

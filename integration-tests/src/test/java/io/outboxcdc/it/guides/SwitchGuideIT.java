@@ -28,7 +28,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
 /** Follows the switch guide under writes, on an at-least-once worker, with Debezium's defaults and none of our SQL. */
-@Tag("ci")
+@Tag("full")
 class SwitchGuideIT {
 
     private static final String COMPATIBLE = "transforms.outbox.stock.compatible";

@@ -14,7 +14,7 @@ import java.util.Map;
 import static org.assertj.core.api.Assertions.assertThat;
 
 /** Runs every command of the tutorial, in order and as written. */
-@Tag("ci")
+@Tag("full")
 @RequiresProgram({"psql", "timeout"})
 class TutorialIT {
 

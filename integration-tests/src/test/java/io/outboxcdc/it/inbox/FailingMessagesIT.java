@@ -31,7 +31,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
 /** A failing message blocks only its own key, and is neither lost nor changed while it is retried, parked or dead-lettered. */
-@Tag("ci")
+@Tag("full")
 class FailingMessagesIT extends ConsumerFixture {
 
     @Test

@@ -54,7 +54,6 @@ class InboxPositionIT extends ConsumerFixture {
     }
 
     @Test
-    @Tag("ci")
     void aPartitionWithExpiredRecordsWaitsUntilTheGapIsAccepted(@TempDir Path folder) throws Exception {
         String advice = stopAtGap("classic").advice();
 
@@ -112,7 +111,6 @@ class InboxPositionIT extends ConsumerFixture {
     }
 
     @Test
-    @Tag("ci")
     void aGroupThatKafkaHasForgottenResumesWhereTheDatabaseIs() throws Exception {
         append(0, 1, 100);
         consumeUntil(100);
@@ -148,7 +146,6 @@ class InboxPositionIT extends ConsumerFixture {
     }
 
     @Test
-    @Tag("ci")
     void aRecreatedTopicIsReadFromItsStart() throws Exception {
         append(0, 1, 10);
         consumeUntil(10);
@@ -176,7 +173,6 @@ class InboxPositionIT extends ConsumerFixture {
     }
 
     @Test
-    @Tag("ci")
     void expiredTransactionMarkersAreNoGap() throws Exception {
         try (KafkaProducer<byte[], byte[]> producer = new KafkaProducer<>(
                 Map.of("bootstrap.servers", stack.bootstrapServers(), "transactional.id", name),

@@ -20,7 +20,7 @@ import java.util.regex.Pattern;
 import static org.assertj.core.api.Assertions.assertThat;
 
 /** The manifests that init writes. Needs neither a stack nor a cluster. */
-@Tag("ci")
+@Tag("full")
 class InitKubernetesIT {
 
     @TempDir

@@ -18,7 +18,7 @@ import static io.outboxcdc.it.fixture.DiscoveredPipelines.eventually;
 import static org.assertj.core.api.Assertions.assertThat;
 
 /** The monitor recovers a lost slot if it is given the login for that, and only then. */
-@Tag("ci")
+@Tag("full")
 class OneServiceIT extends WatchedRecovery {
     private static final String TOPIC = "outbox.event.order";
 

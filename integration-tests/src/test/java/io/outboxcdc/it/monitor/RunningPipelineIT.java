@@ -164,7 +164,6 @@ class RunningPipelineIT {
     }
 
     @Test
-    @Tag("ci")
     void tailShowsWhyAnEventIsADeadLetterAndNotWhatIsInIt() throws Exception {
         new OutboxTable(pipeline.stack().postgres())
                 .insertUnchecked(OutboxRow.of("a/b").key("k7").payload("{\"card\": \"not-to-be-shown\"}"));

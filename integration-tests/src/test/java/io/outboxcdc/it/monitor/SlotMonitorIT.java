@@ -190,7 +190,6 @@ class SlotMonitorIT {
     }
 
     @Test
-    @Tag("ci")
     void aPausedTaskThatHasReleasedItsSlotIsStillTheCause() {
         watched.connect().pause(OutboxPipeline.CONNECTOR);
         try {
@@ -408,7 +407,6 @@ class SlotMonitorIT {
     }
 
     @Test
-    @Tag("ci")
     void aSlotThatWasDroppedIsMissing() {
         watched.connect().stop(OutboxPipeline.CONNECTOR);
         await().atMost(SOON).until(SlotMonitorIT::nobodyReads);
@@ -494,7 +492,6 @@ class SlotMonitorIT {
 
     @Test
     @Tag("faults")
-    @Tag("ci")
     void aQuietOutboxBesideABusyTableWithoutHeartbeatsGetsOnlyAdvice() throws SQLException {
         ObjectNode good = watched.connectorConfig();
         ObjectNode without = good.deepCopy();

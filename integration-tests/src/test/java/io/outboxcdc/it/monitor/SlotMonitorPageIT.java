@@ -295,7 +295,6 @@ class SlotMonitorPageIT {
     }
 
     @Test
-    @Tag("ci")
     void itTurnsStaleByItsOwnTimerWhenTheMonitorHangs() {
         try (BrowserContext context = browser.newContext()) {
             context.clock().install(new Clock.InstallOptions().setTime(System.currentTimeMillis() + 45_000));
@@ -312,7 +311,6 @@ class SlotMonitorPageIT {
     }
 
     @Test
-    @Tag("ci")
     void aLinkCarriesAnyTokenAndASelectedCommandFreezesNothing() {
         try (BrowserContext context = browser.newContext()) {
             Page page = context.newPage();
@@ -334,7 +332,6 @@ class SlotMonitorPageIT {
     }
 
     @Test
-    @Tag("ci")
     void theManualOpensWithoutItsSlashAndLeadsBack() {
         try (BrowserContext context = browser.newContext()) {
             Page page = context.newPage();

@@ -37,7 +37,6 @@ class MySqlIT {
     private Path folder;
 
     @Test
-    @Tag("ci")
     void mariaDbDeliversBesideAConnectorThatUsesNothingOfOurs() throws Exception {
         try (MySqlPipeline pipeline = new MySqlPipeline(Flavor.MARIADB, folder)) {
 

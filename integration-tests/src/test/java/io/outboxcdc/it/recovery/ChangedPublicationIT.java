@@ -100,7 +100,6 @@ class ChangedPublicationIT extends OperatedPipeline {
     }
 
     @Test
-    @Tag("ci")
     void theMonitorPagesOnlyForTheChangeThatSkippedEvents() throws Exception {
         deliver(OWN);
         try (SlotMonitor monitor = startMonitor(OWN)) {

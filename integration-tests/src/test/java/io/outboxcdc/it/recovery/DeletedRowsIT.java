@@ -26,7 +26,6 @@ class DeletedRowsIT extends OperatedPipeline {
             "DELETE FROM outbox WHERE id IN (SELECT id FROM outbox ORDER BY seq DESC LIMIT 100)";
 
     @Test
-    @Tag("ci")
     void fromAListThatIsReplaced() throws Exception {
         try (Outage outage = new Outage(pipeline.stack(), "replaced", Layout.OWN_TABLE, ROWS_KEPT)) {
             outage.recoverUpToGate();
@@ -41,7 +40,6 @@ class DeletedRowsIT extends OperatedPipeline {
     }
 
     @Test
-    @Tag("ci")
     void betweenThePlanAndAReinsertion() throws Exception {
         try (Outage outage = new Outage(pipeline.stack(), "reinserted", Layout.OWN_TABLE, ROWS_KEPT);
                 Connection open = outage.pipeline.address.connect()) {

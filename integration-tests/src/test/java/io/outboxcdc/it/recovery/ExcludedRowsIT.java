@@ -115,7 +115,6 @@ class ExcludedRowsIT extends OperatedPipeline {
     }
 
     @Test
-    @Tag("ci")
     void theStepsAfterASwappedTableDeliverEveryEventInOrder() throws Exception {
         deliver(OWN);
         outbox.execute(SWAP);

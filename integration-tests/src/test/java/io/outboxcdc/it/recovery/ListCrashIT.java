@@ -23,7 +23,6 @@ import static org.awaitility.Awaitility.await;
 class ListCrashIT {
 
     @Test
-    @Tag("ci")
     void anExactlyOnceTaskResumesInsideItsList() throws Exception {
         assertResumesInsideItsList(true);
     }

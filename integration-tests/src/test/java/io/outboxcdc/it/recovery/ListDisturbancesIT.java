@@ -38,7 +38,6 @@ class ListDisturbancesIT extends OperatedPipeline {
             ALTER ROLE outbox_cdc IN DATABASE slow SET statement_timeout = '2s'""";
 
     @Test
-    @Tag("ci")
     void rowsDeletedFromAListAreReportedAsLost() throws Exception {
         try (Outage outage = new Outage(pipeline.stack(), "cleaned", Layout.OWN_TABLE, ROWS_KEPT)) {
             outage.interruptAt("Recreating");
@@ -76,7 +75,6 @@ class ListDisturbancesIT extends OperatedPipeline {
     }
 
     @Test
-    @Tag("ci")
     void aListIsPublishedDespiteTimeouts() throws Exception {
         try (Outage outage =
                 new Outage(pipeline.stack(), "slow", Layout.SHIPPED, Map.of("driver.socketTimeout", "8"))) {
@@ -111,7 +109,6 @@ class ListDisturbancesIT extends OperatedPipeline {
     }
 
     @Test
-    @Tag("ci")
     void theServiceCompletesItsInterruptedRecoveryOfAnOwnTable() throws Exception {
         try (Outage outage = new Outage(pipeline.stack(), "kept", Layout.OWN_TABLE, ROWS_KEPT)) {
             outage.connect.resume("kept");

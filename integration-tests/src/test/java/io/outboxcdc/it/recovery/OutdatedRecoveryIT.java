@@ -26,7 +26,7 @@ import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.assertj.core.api.Assertions.assertThat;
 
 /** A recovery names the upgrade that it needs. A proxy makes the worker report the version of another release. */
-@Tag("ci")
+@Tag("full")
 class OutdatedRecoveryIT extends OnSharedPipeline {
 
     private final HttpClient http = HttpClient.newHttpClient();

@@ -40,7 +40,7 @@ import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.assertj.core.api.Assertions.assertThat;
 
 /** Recoveries without commit timestamps or the audit, counted from Kafka. */
-@Tag("ci")
+@Tag("full")
 class RecoveryEvidenceIT {
     private static final String WRITE =
             "INSERT INTO outbox (aggregate_type, aggregate_id, payload) SELECT 'order', 'same', '\"%s ' || n || '\"' FROM generate_series(1, %d) n";

@@ -19,7 +19,7 @@ import java.util.UUID;
 import static org.assertj.core.api.Assertions.assertThat;
 
 /** An unattended recovery does not publish delivered history again. */
-@Tag("ci")
+@Tag("full")
 class RecoveryHistoryIT extends WatchedRecovery {
     @BeforeAll
     static void deployWithAFilter() {

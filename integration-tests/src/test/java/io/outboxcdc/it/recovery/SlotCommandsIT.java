@@ -28,7 +28,7 @@ import static org.awaitility.Awaitility.await;
  * The slot commands on a running pipeline. They report every loss, and never leave the connector with an offset before
  * its slot.
  */
-@Tag("ci")
+@Tag("full")
 class SlotCommandsIT extends OnSharedPipeline {
 
     private static final Pattern SERVER = Pattern.compile("--server (\\d+)");

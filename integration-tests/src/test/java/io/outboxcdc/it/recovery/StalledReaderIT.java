@@ -58,7 +58,6 @@ class StalledReaderIT {
     }
 
     @Test
-    @Tag("ci")
     void aPause() throws Exception {
         start(StackSize.ONE_EACH);
         assertSurvives(() -> stack.connect().pause(NAME), () -> stack.connect().resume(NAME));

@@ -27,7 +27,7 @@ import static io.outboxcdc.it.fixture.RepairPipeline.SOON;
 import static org.assertj.core.api.Assertions.assertThat;
 
 /** A stopped or paused connector does not count as running while Connect reports it as unassigned. */
-@Tag("ci")
+@Tag("full")
 class UnassignedConnectorIT {
     private static StackWithoutCommitTimes servers;
 

@@ -13,7 +13,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
 /** A recovery of rows that their writer has deleted, or has given times of its own. */
-@Tag("ci")
+@Tag("full")
 class WritersRowsIT extends OperatedPipeline {
     private static final String INSERT =
             "INSERT INTO outbox (aggregate_type, aggregate_id, payload, created_at) VALUES ";

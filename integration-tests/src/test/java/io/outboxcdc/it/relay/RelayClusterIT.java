@@ -58,7 +58,6 @@ class RelayClusterIT extends OnRelayStack {
     }
 
     @Test
-    @Tag("ci")
     void aRelayWithAnotherKafkaIsRefusedUntilItsPrintedStepRecordsTheMove() throws Exception {
         RelayProcess production = stack.relay("production", Map.of());
         publish("before");
@@ -90,7 +89,6 @@ class RelayClusterIT extends OnRelayStack {
     }
 
     @Test
-    @Tag("ci")
     void aKafkaWithTheSameClusterIdIsRefusedUntilThePrintedStepRecordsTheMove() throws Exception {
         stack.relay("production", Map.of());
         publish("first");
@@ -167,7 +165,6 @@ class RelayClusterIT extends OnRelayStack {
     }
 
     @Test
-    @Tag("ci")
     void aRouterThatDoesNotMatchTheTableIsRefused() throws Exception {
         write(stack, "unmatched");
 

@@ -44,7 +44,6 @@ class RelayDefaultsIT extends OnRelayStack {
     }
 
     @Test
-    @Tag("ci")
     void writersThatInsertBeforeTheyLockTheAggregateArriveInCommitOrder() throws Exception {
         outbox.execute("CREATE TABLE cart AS SELECT '{}'::uuid[] AS events");
         stack.relay("unlocked", Map.of());

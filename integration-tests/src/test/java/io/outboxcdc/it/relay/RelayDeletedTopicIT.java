@@ -45,7 +45,6 @@ class RelayDeletedTopicIT extends OnRelayStack {
     }
 
     @Test
-    @Tag("ci")
     void theRowsOfADeletedTopicStayUntilThePrintedReplayHasRun() throws Exception {
         relay("first");
         publish("order", EVENTS);

@@ -60,7 +60,6 @@ class RelayFaultsIT extends OnRelayStack {
     }
 
     @Test
-    @Tag("ci")
     void anInstanceThatWasFrozenIsFencedWhenItContinues() throws Exception {
         undergo("frozen", Duration.ofSeconds(20), (relays, random) -> {
             // One that has just been thawed has no shard at first, which others could take.

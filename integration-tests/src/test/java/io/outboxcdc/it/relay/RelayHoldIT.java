@@ -53,7 +53,7 @@ class RelayHoldIT extends OnRelayStack {
     }
 
     @Test
-    @Tag("ci")
+    @Tag("full")
     void aRedrivePrecedesItsFollowersAndADiscardReleasesThem() throws Exception {
         UUID mistyped = write("", "a", 1, true);
         write("order", "a", 2, true);

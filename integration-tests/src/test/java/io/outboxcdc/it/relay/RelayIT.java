@@ -32,7 +32,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
 /** The relay skips no event, and an event that cannot be published does not stop the others. */
-@Tag("ci")
+@Tag("full")
 class RelayIT extends OnRelayStack {
 
     @AfterEach

@@ -26,7 +26,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
 /** A relay with a 256 MB heap, on a table with its own names and without the size check. */
-@Tag("ci")
+@Tag("full")
 @SuppressWarnings("NullAway.Init") // before all tests
 class RelayLimitsIT extends OnRelayStack {
 

@@ -33,7 +33,6 @@ class DeletedTopicIT extends OnSharedPipeline {
             SELECT 'order', 'k' || n, '{}' FROM generate_series(1, 100) AS n RETURNING id""";
 
     @Test
-    @Tag("ci")
     void maintainKeepsTheRowsUntilTheyAreReplayed() throws Exception {
         try (RepairPipeline own = new RepairPipeline(pipeline.stack(), "command", Layout.SHIPPED, Map.of())) {
             List<String> ids = deliverAndDeleteTheTopic(own);

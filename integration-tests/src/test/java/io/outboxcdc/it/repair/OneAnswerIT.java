@@ -21,7 +21,6 @@ import static org.assertj.core.api.Assertions.assertThat;
 class OneAnswerIT extends OperatedPipeline {
 
     @Test
-    @Tag("ci")
     void aConsumersCopyIsNotADuplicateAndADeletedTopicIsALossDespiteAPurge() throws Exception {
         try (RoutinePipeline routine = start("purged")) {
             routine.deliver("not a topic", 1, "0");

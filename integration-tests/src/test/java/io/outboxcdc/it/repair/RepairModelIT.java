@@ -32,7 +32,7 @@ import java.util.stream.LongStream;
  * A seed also decides the layout, the {@link SeededSettings}, and whether letters hold their aggregates.
  * {@code -Drepair.pipelines} of each layout, at most three, run at once. {@code -Drepair.stride=8} keeps to the first seed's layout and mode.
  */
-@Tag("ci")
+@Tag("full")
 class RepairModelIT {
     @Test
     void kafkaMatchesTheModelAfterEveryStep(@TempDir Path folder) throws Exception {

@@ -24,7 +24,7 @@ import java.util.stream.LongStream;
  * Runs {@code -Droutine.sequences} sequences of routine operations, with consecutive seeds from {@code -Droutine.seed}, and
  * {@code -Droutine.pipelines} of them at once.
  */
-@Tag("ci")
+@Tag("full")
 class RoutineModelIT {
 
     /** The broker expires and compacts within a second, instead of minutes. */

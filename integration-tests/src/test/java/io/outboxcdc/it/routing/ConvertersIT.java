@@ -49,7 +49,6 @@ class ConvertersIT extends OperatedPipeline {
     }
 
     @ParameterizedTest
-    @Tag("ci")
     @CsvSource({"shipped, io.outboxcdc.router.OutboxConverter", "guarded, JsonConverter"})
     void binaryColumnsInHeadersAreWrittenAsTheirValues(String name, String converter) throws Exception {
         ConvertedOutbox binary = new ConvertedOutbox(pipeline.stack(), topics, name).withDeadLetters();
@@ -135,7 +134,6 @@ class ConvertersIT extends OperatedPipeline {
     }
 
     @Test
-    @Tag("ci")
     void aConverterThatFitsNoRowFailsTheTaskAndLosesNothingEvenIfErrorsAreTolerated() throws Exception {
         ConvertedOutbox unfit = new ConvertedOutbox(pipeline.stack(), topics, "unfit")
                 .withDeadLetters()

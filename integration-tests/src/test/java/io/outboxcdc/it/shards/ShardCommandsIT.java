@@ -22,7 +22,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
 /** The commands and the monitor on a pipeline with two shards. */
-@Tag("ci")
+@Tag("full")
 @SuppressWarnings("NullAway.Init") // before all tests
 class ShardCommandsIT extends OperatedPipeline {
 

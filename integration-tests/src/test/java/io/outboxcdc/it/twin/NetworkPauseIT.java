@@ -44,7 +44,6 @@ class NetworkPauseIT {
     private final List<UUID> written = new ArrayList<>();
 
     @Test
-    @Tag("ci")
     void theOldestDebeziumSurvivesAPauseAndADeadConnection() throws Exception {
         assertSurvivesAPauseAndADeadConnection(OLDEST_DEBEZIUM);
     }

@@ -64,7 +64,6 @@ class AuditFailoverIT extends EachPostgresVersion {
 
     /** The table has no time, and its payloads cannot be compared. The new primary skips event 1, and delivers 2 and 3. */
     @Test
-    @Tag("ci")
     void anAbandonedRecordWithTheSameIdAndKeyVerifiesNoRow(@TempDir Path folder) throws Exception {
         assumeThat(Integer.parseInt(database.one("SHOW server_version_num"))).isGreaterThan(150_000);
         String createSlot = "SELECT pg_create_logical_replication_slot('outbox', 'pgoutput')";

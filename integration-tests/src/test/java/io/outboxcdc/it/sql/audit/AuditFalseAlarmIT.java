@@ -19,7 +19,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 /** What the audit must not take for a loss. */
-@Tag("ci")
+@Tag("full")
 class AuditFalseAlarmIT extends AuditedDatabase {
 
     @Test

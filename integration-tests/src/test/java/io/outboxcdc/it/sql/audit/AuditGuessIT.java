@@ -33,7 +33,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 /** An absence that has a possible explanation neither pages nor releases its row, and a known loss has no explanation. */
-@Tag("ci")
+@Tag("full")
 class AuditGuessIT extends AuditedDatabase {
 
     private static final String LETTERS = "outbox.dead-letter";

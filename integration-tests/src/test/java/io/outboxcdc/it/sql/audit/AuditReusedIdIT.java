@@ -25,7 +25,6 @@ class AuditReusedIdIT extends AuditedDatabase {
             "INSERT INTO outbox (id, aggregate_type, aggregate_id, payload) SELECT id, aggregate_type, aggregate_id, '[]' FROM ";
 
     @Test
-    @Tag("ci")
     void aLostReplayIsMissingUntilThatReplayArrives() throws Exception {
         start();
         List<String> ids = deliver(3);
@@ -79,7 +78,6 @@ class AuditReusedIdIT extends AuditedDatabase {
     }
 
     @Test
-    @Tag("ci")
     void aDiscardedDeadLetterDoesNotAccountForANewRow() throws Exception {
         start();
         List<String> ids = write("order", 1);
@@ -101,7 +99,6 @@ class AuditReusedIdIT extends AuditedDatabase {
     }
 
     @Test
-    @Tag("ci")
     void aDeadLetteredRowThatMayOnlyHaveBeenUpdatedIsUnverified() throws Exception {
         start();
         kafka.publish(LETTERS, write("order", 1));

@@ -25,7 +25,7 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import static org.awaitility.Awaitility.await;
 
 /** An audit that starts beside a week of rows, here through {@code outboxctl maintain}, must find their losses and stop nothing else. */
-@Tag("ci")
+@Tag("full")
 class AuditStartIT extends AuditedDatabase {
 
     private static final String WEEK_MS = Long.toString(Duration.ofDays(7).toMillis());

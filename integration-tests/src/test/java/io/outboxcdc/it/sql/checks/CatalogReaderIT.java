@@ -18,7 +18,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 class CatalogReaderIT extends EachPostgresVersion {
 
     @Test
-    @Tag("ci")
+    @Tag("full")
     void readsTheShippedObjectsWhileTheTableIsLocked() throws SQLException {
         database.apply();
         try (Connection locker = database.connect();

@@ -95,7 +95,7 @@ class ConnectionInputIT extends EachPostgresVersion {
     @ParameterizedTest
     @CsvSource({"transaction,extra_float_digits", "transaction,options", "session,extra_float_digits"})
     @RequiresProgram("pgbouncer")
-    @Tag("ci")
+    @Tag("full")
     void theMonitorReadsThroughPgBouncerAndLeavesNoSessionState(String mode, String ignored) throws Exception {
         database.apply();
         int port = freePort();
@@ -133,7 +133,7 @@ class ConnectionInputIT extends EachPostgresVersion {
     @ParameterizedTest
     @ValueSource(strings = {"transaction", "session"})
     @RequiresProgram("pgbouncer")
-    @Tag("ci")
+    @Tag("full")
     void installationAndMaintenanceWorkThroughPgBouncerAndLeaveNoSessionState(String mode) throws Exception {
         int port = freePort();
         String url = "jdbc:postgresql://127.0.0.1:" + port + "/" + database.name();
@@ -168,7 +168,7 @@ class ConnectionInputIT extends EachPostgresVersion {
     @ParameterizedTest
     @ValueSource(strings = {"transaction", "session"})
     @RequiresProgram("pgbouncer")
-    @Tag("ci")
+    @Tag("full")
     void theRelayAndTheRepairsRefuseOnlyATransactionPooler(String mode) throws Exception {
         database.apply();
         int port = freePort();
@@ -229,7 +229,7 @@ class ConnectionInputIT extends EachPostgresVersion {
     }
 
     @Test
-    @Tag("ci")
+    @Tag("full")
     void aSettingThatTheDriverIgnoresIsNamedOnce() throws Exception {
         assertThat(TestMonitors.once(folder, 0, "--check", "--jdbc-url", uri("postgres", "sslcrl=revoked")))
                 .containsOnlyOnce("sslcrl");

@@ -26,7 +26,7 @@ import java.util.Set;
 import static org.assertj.core.api.Assertions.assertThat;
 
 /** The monitor beside many unrelated tables. */
-@Tag("ci")
+@Tag("full")
 class LargeCatalogIT extends AuditedDatabase {
 
     private static final int TABLES = Integer.getInteger("catalog.tables", 20_000);

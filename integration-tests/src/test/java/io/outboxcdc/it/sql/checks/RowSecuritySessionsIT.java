@@ -22,7 +22,7 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import static org.awaitility.Awaitility.await;
 
 /** The sessions of the relay and of the connector's holds either see all rows or fail. */
-@Tag("ci")
+@Tag("full")
 class RowSecuritySessionsIT extends EachPostgresVersion {
 
     private static final String ENABLE = "ALTER TABLE outbox ENABLE ROW LEVEL SECURITY";

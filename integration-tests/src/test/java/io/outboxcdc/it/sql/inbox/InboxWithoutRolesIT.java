@@ -23,7 +23,7 @@ import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.assertj.core.api.Assertions.assertThat;
 
 /** An inbox that belongs to the consumer's own role, beside any other database of the server. */
-@Tag("ci")
+@Tag("full")
 class InboxWithoutRolesIT extends EachPostgresVersion {
     private static final SqlScripts SCRIPT =
             SqlScripts.bundled().only("70_inbox.sql").with("outbox.shared_roles", "off");

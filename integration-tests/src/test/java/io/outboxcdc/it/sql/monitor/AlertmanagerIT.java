@@ -34,7 +34,7 @@ import static org.assertj.core.api.Assumptions.assumeThat;
 import static org.awaitility.Awaitility.await;
 
 /** A real Alertmanager. CI has one; whoever has none sees the test skipped. */
-@Tag("ci")
+@Tag("full")
 class AlertmanagerIT {
 
     private static final Pattern ADDRESS = Pattern.compile("Listening on\" address=(\\S+)");

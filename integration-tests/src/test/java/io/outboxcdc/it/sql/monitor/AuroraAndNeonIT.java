@@ -19,7 +19,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
 /** Imitates the servers of managed services that have their own storage. */
-@Tag("ci")
+@Tag("full")
 class AuroraAndNeonIT extends WatchedDatabase {
 
     @Test

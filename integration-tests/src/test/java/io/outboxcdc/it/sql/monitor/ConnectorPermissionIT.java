@@ -131,7 +131,6 @@ class ConnectorPermissionIT extends EachPostgresVersion {
     }
 
     @Test
-    @Tag("ci")
     void whileTheDatabaseIsDownNoCommandTakesTheDefaultOneOfSeveral() throws Exception {
         eachCommandUsesOnlyTheConnectorThatItsRowAllows("", "outbox=foreign billing=ours", "down", null, null);
     }
@@ -153,7 +152,6 @@ class ConnectorPermissionIT extends EachPostgresVersion {
     }
 
     @Test
-    @Tag("ci")
     void aCommandThatReadsWarnsWithoutEvidenceAndRefusesAnotherServersConnector() throws Exception {
         connect.forbid(USE);
         deploy("outbox", "foreign");
@@ -190,7 +188,6 @@ class ConnectorPermissionIT extends EachPostgresVersion {
     }
 
     @Test
-    @Tag("ci")
     void aServiceThatStartsBeforeItsDatabaseFindsItsOwnConnectorLater() throws Exception {
         deploy("outbox", "foreign");
         deploy("staging", "ours");
@@ -211,7 +208,6 @@ class ConnectorPermissionIT extends EachPostgresVersion {
 
     /** The slot is gone and the task has failed, so this is a server that was restored in place, or a copy. */
     @ParameterizedTest
-    @Tag("ci")
     @CsvSource({
         "another, slot recover --yes",
         "another, slot recover --yes --connector outbox",
@@ -234,7 +230,6 @@ class ConnectorPermissionIT extends EachPostgresVersion {
     }
 
     @ParameterizedTest
-    @Tag("ci")
     @CsvSource({
         "none, stop --delete-offset --yes",
         "standby, stop --delete-offset --yes",
@@ -251,7 +246,6 @@ class ConnectorPermissionIT extends EachPostgresVersion {
     }
 
     @ParameterizedTest
-    @Tag("ci")
     @CsvSource({"another", "standby", "unreachable"})
     void theServiceWaitsWhileTheWorkerReachesAnotherServerOrNone(String answer) throws Exception {
         failOnACopy(answer);

@@ -41,7 +41,6 @@ class DelayedCommitsIT {
 
     @ParameterizedTest
     @EnumSource(names = {"PG14", "PG18"})
-    @Tag("ci")
     void aConnectorThatConnectsBeforeTheStandbyIsReportedUntilTheStandbyIsNamed(PostgresVersion version)
             throws Exception {
         try (WalIncident incident = new WalIncident(folder, version)) {

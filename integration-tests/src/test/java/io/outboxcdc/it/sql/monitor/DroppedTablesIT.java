@@ -23,7 +23,7 @@ import java.util.Map;
 import static org.assertj.core.api.Assertions.assertThat;
 
 /** A tool that makes the database match its models, such as {@code drizzle-kit push --force}, drops the supporting tables. */
-@Tag("ci")
+@Tag("full")
 class DroppedTablesIT extends WatchedDatabase {
 
     private static final String CODE = "SUPPORTING_TABLES_MISSING";

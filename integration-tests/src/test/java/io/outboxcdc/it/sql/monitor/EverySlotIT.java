@@ -33,7 +33,6 @@ class EverySlotIT extends WatchedDatabase {
 
     @ParameterizedTest
     @ValueSource(strings = {"", "databases=main", "database.main.slots=*"})
-    @Tag("ci")
     void slotsComeAndGoWithoutAnAlarm(String setting) throws Exception {
         create(Map.of());
         watch("dba", setting);
@@ -53,7 +52,6 @@ class EverySlotIT extends WatchedDatabase {
     }
 
     @Test
-    @Tag("ci")
     void aConfiguredSlotNeedsNoOutboxButMustExist() throws Exception {
         create(Map.of());
         database.run("CREATE PUBLICATION dbz_publication FOR ALL TABLES");
@@ -73,7 +71,6 @@ class EverySlotIT extends WatchedDatabase {
 
     @ParameterizedTest
     @CsvSource({"outbox_monitor, outbox", "outbox_monitor, orders", "dba, outbox"})
-    @Tag("ci")
     void theSlotOfAnOutboxPagesEvenIfItWasNeverSeen(String user, String slot) throws Exception {
         create(Map.of());
         database.apply();
@@ -86,7 +83,6 @@ class EverySlotIT extends WatchedDatabase {
     }
 
     @Test
-    @Tag("ci")
     void aBatchJobPagesOnlyForTheSlotThatNobodyReads() throws Exception {
         create(Map.of("wal_level", "logical", "synchronous_commit", "on", "max_slot_wal_keep_size", "512MB"));
         database.run("CREATE PUBLICATION everything FOR ALL TABLES");

@@ -41,13 +41,11 @@ class FollowedServerAdviceIT {
     Path folder;
 
     @Test
-    @Tag("ci")
     void aStandbyStreamsAfterItsLostSlotIsRecreated() throws Exception {
         recreateTheSlotOfAStandby(PG18, false);
     }
 
     @Test
-    @Tag("ci")
     void anUnreadSlotPagesBeforeItsIdleTimeoutAndTheAdviceEndsThat() throws Exception {
         try (WalIncident incident = new WalIncident(folder, PG18)) {
             incident.set("idle_replication_slot_timeout", "9min");

@@ -43,14 +43,12 @@ class HealthyWorkIT {
 
     @ParameterizedTest
     @EnumSource(names = {"TABLE_COPY", "INDEX_BUILD"})
-    @Tag("ci")
     void workThatRetainsWalIsLeftAloneOnTheOldestServer(HealthyWork work) throws Exception {
         assertLeftAlone(work, PostgresVersion.PG14);
     }
 
     @ParameterizedTest
     @EnumSource(mode = EnumSource.Mode.MATCH_ALL, names = REPLICAS)
-    @Tag("ci")
     void aReplicaThatWorksAsConfiguredRaisesNoAlertAndNoFinding(HealthyWork work) throws Exception {
         try (WalIncident incident = new WalIncident(folder, PostgresVersion.PG18)) {
             work.begin(incident);

@@ -36,7 +36,7 @@ import static com.microsoft.playwright.assertions.PlaywrightAssertions.assertTha
 import static org.assertj.core.api.Assertions.assertThat;
 
 /** The page's headline, next step and figures in a real browser, for the faults that need no Kafka. */
-@Tag("ci")
+@Tag("full")
 @RequiresProgram("chromium")
 class PageAdviceIT extends EachPostgresVersion {
 

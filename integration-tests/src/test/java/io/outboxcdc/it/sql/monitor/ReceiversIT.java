@@ -27,7 +27,7 @@ import static io.outboxcdc.it.fixture.TestStacks.SOON;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
-@Tag("ci")
+@Tag("full")
 class ReceiversIT extends WatchedDatabase {
 
     @Test

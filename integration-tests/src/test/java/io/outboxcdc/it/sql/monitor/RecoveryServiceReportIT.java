@@ -26,7 +26,7 @@ import static io.outboxcdc.pipeline.postgres.slot.ServiceReport.Activity.WAITING
 import static org.assertj.core.api.Assertions.assertThat;
 
 /** The monitor learns from PostgreSQL alone what the recovery service is doing. */
-@Tag("ci")
+@Tag("full")
 class RecoveryServiceReportIT extends EachPostgresVersion {
 
     @Test

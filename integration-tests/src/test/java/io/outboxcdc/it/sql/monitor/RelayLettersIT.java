@@ -12,7 +12,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
 /** The monitor does not know the polling relay's topics, so it counts the rows that the relay keeps for its dead letters. */
-@Tag("ci")
+@Tag("full")
 class RelayLettersIT extends WatchedDatabase {
 
     private static final String ALERT = "OutboxDeadLettersUnresolved";

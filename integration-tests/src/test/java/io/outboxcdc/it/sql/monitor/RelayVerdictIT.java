@@ -12,7 +12,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
 /** The verdict on a database that has only the polling relay. */
-@Tag("ci")
+@Tag("full")
 class RelayVerdictIT extends WatchedDatabase {
 
     @Test

@@ -28,7 +28,7 @@ import static io.outboxcdc.it.fixture.TestMonitors.page;
 import static org.assertj.core.api.Assertions.assertThat;
 
 /** One monitor for two services, whose file has only their addresses and roles. */
-@Tag("ci")
+@Tag("full")
 class SeveralDatabasesIT extends EachPostgresVersion {
     private static final PipelineNames BILLING =
             PipelineNames.of("billing").withOutbox(new TableName("public", "events"));

@@ -45,7 +45,6 @@ class SharedConnectIT extends EachPostgresVersion {
     SharedConnectIT() throws IOException {}
 
     @Test
-    @Tag("ci")
     void theNamedConnectorIsWatchedAndAnotherTeamsDefaultOneIsNot() throws Exception {
         database.apply();
         connect.put("outbox", readme(Map.of("database.dbname", "shop")), "RUNNING", OF_ANOTHER_SERVER);
@@ -79,7 +78,6 @@ class SharedConnectIT extends EachPostgresVersion {
     }
 
     @Test
-    @Tag("ci")
     void aBindingOutlivesARestartWhileConnectIsDown() throws Exception {
         switchedPipeline();
         connect.put("shop", switched(), "RUNNING", offsetAt("debezium"));
@@ -228,7 +226,6 @@ class SharedConnectIT extends EachPostgresVersion {
 
     /** The slot waits for the worker's next offset flush, which is up to a minute away. */
     @Test
-    @Tag("ci")
     void aHealthyConnectGetsOneRequestPerSample() throws Exception {
         database.apply();
         connect.put("outbox", readme(Map.of()), "RUNNING", offsetAt("outbox"));
@@ -250,7 +247,6 @@ class SharedConnectIT extends EachPostgresVersion {
 
     /** Neither its name, its address nor an offset ties it to this database. */
     @Test
-    @Tag("ci")
     void theOnlyMatchThatTheWorkerConfirmsIsWatchedAndChanged() throws Exception {
         switchedPipeline();
         connect.put("shop", switched(), "FAILED", Map.of());

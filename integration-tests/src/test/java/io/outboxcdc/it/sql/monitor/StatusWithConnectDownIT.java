@@ -16,7 +16,7 @@ import java.util.Map;
 import static org.assertj.core.api.Assertions.assertThat;
 
 /** Without the connector's configuration, {@code status} reports what the database proves. */
-@Tag("ci")
+@Tag("full")
 class StatusWithConnectDownIT extends EachPostgresVersion {
 
     @ParameterizedTest

@@ -26,7 +26,6 @@ class WalCausesIT {
 
     @ParameterizedTest
     @EnumSource(names = {"NEVER_CONFIRMS", "FAILING_SUBSCRIPTION", "ARCHIVER_HANGS", "LEFT_ON_STANDBY"})
-    @Tag("ci")
     void aCauseThatLooksHealthyIsNamedAndCured(WalCause cause) throws Exception {
         alertsAndIsCured(cause);
     }

@@ -41,7 +41,7 @@ import static io.outboxcdc.it.fixture.TestStacks.SOON;
 import static org.assertj.core.api.Assertions.assertThat;
 
 /** What the database and a worker's answer show about a program's addresses. {@code TwoEnvironmentsIT} has real Kafka clusters. */
-@Tag("ci")
+@Tag("full")
 class WrongAddressIT extends EachPostgresVersion {
 
     private static final String CHANGES = "(POST|PUT|PATCH|DELETE) /connectors/.*";

@@ -256,7 +256,6 @@ class CheckpointRecoveryIT extends AuditedDatabase {
 
     @ParameterizedTest
     @CsvSource({"bigint, -9223372036854775808", "int, 7", "text, 'it''s'", "char(9), x", "text,"})
-    @Tag("ci")
     void lostRowsAreFoundByIdsOfAnyType(String type, @Nullable String id) throws Exception {
         database.apply();
         database.run(

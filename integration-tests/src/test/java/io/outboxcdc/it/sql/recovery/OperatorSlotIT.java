@@ -32,7 +32,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 /** The slot operations on each PostgreSQL version: what they refuse, and how they count lost events. */
-@Tag("ci")
+@Tag("full")
 class OperatorSlotIT extends EachPostgresVersion {
 
     private static final String OWES = "slot outbox has a replay pending";

@@ -24,7 +24,7 @@ import java.util.Map;
 import static org.assertj.core.api.Assertions.assertThat;
 
 /** {@code doctor} names what would stop an unattended recovery, with the monitor's login and while the slot is intact. */
-@Tag("ci")
+@Tag("full")
 public class RecoveryReadinessIT extends EachPostgresVersion {
 
     private static final Map<String, String> ROWS_KEPT = Map.of("recovery.rows.kept", "true");

@@ -21,7 +21,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 /** Replays rows that share an id, and rows of a partition that was detached before the outbox was altered. */
-@Tag("ci")
+@Tag("full")
 class RedeliveryOfOddRowsIT extends EachPostgresVersion {
 
     private static final UUID RETRIED = UUID.randomUUID();

@@ -22,7 +22,7 @@ import java.util.Optional;
 import static org.assertj.core.api.Assertions.assertThat;
 
 /** A row that Kafka lacks is skipped only if commit timestamps prove that it was delivered. */
-@Tag("ci")
+@Tag("full")
 class RedeliveryOfRemovedRecordsIT extends EachPostgresVersion {
     /** Aggregate b commits once, then aggregate a three times. Kafka has only the second event of a. */
     @ParameterizedTest

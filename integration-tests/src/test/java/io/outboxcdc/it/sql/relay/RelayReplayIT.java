@@ -21,7 +21,7 @@ import java.util.Optional;
 import static org.assertj.core.api.Assertions.assertThat;
 
 /** A replay on the relay's table follows the commit order of writers that take no lock. */
-@Tag("ci")
+@Tag("full")
 class RelayReplayIT extends EachPostgresVersion {
 
     private static final String INSERT =

@@ -24,7 +24,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 /** A partition is made before it is needed, and goes when nobody can need it any more; in between the table says why. */
-@Tag("ci")
+@Tag("full")
 class PartitionLifeIT extends EachPostgresVersion {
     private static final String RANGES_WITHOUT_GAP = "SELECT count(*) FROM (SELECT range_from,"
             + " lag(range_to) OVER (ORDER BY range_from) AS before FROM outbox_partition) r WHERE before <> range_from";

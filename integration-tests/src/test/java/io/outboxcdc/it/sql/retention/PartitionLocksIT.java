@@ -28,7 +28,7 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
  * Upkeep beside writers. They are given a {@code lock_timeout} of their own, so that it is the server that says when one has
  * waited too long: nothing is timed here.
  */
-@Tag("ci")
+@Tag("full")
 class PartitionLocksIT extends EachPostgresVersion {
 
     private static final String PENDING =

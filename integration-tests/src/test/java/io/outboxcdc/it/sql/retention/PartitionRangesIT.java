@@ -13,7 +13,7 @@ import static io.outboxcdc.it.sql.fixture.Upkeep.objects;
 import static org.assertj.core.api.Assertions.assertThat;
 
 /** Partitions cover all times without a gap, in which no event could be written. */
-@Tag("ci")
+@Tag("full")
 class PartitionRangesIT extends EachPostgresVersion {
 
     @Test

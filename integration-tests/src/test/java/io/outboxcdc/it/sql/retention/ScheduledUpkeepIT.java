@@ -32,7 +32,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
 /** The maintenance that the monitor schedules, and its alerts before missing partitions block writers. */
-@Tag("ci")
+@Tag("full")
 class ScheduledUpkeepIT extends EachPostgresVersion {
 
     @TempDir

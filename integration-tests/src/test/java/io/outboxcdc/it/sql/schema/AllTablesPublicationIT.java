@@ -26,7 +26,7 @@ import java.util.stream.Stream;
 import static org.assertj.core.api.Assertions.assertThat;
 
 /** Under a publication of all tables, PostgreSQL rejects every UPDATE and DELETE of a table without a replica identity. */
-@Tag("ci")
+@Tag("full")
 class AllTablesPublicationIT extends EachPostgresVersion {
     private static final String PUBLISH = "CREATE PUBLICATION everything FOR ALL TABLES";
 

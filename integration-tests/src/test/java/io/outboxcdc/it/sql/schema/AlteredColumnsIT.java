@@ -22,7 +22,7 @@ import java.sql.SQLException;
 import static org.assertj.core.api.Assertions.assertThat;
 
 /** A letter can lack a column whose type was dropped. Its row must stay even if nothing lists it in outbox_kept_row. */
-@Tag("ci")
+@Tag("full")
 class AlteredColumnsIT extends EachPostgresVersion {
     private static final String PUBLISH_ALL_COLUMNS = "ALTER PUBLICATION outbox SET TABLE outbox;";
 

@@ -25,7 +25,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 /** The scripts start no pipeline that would skip existing rows, or replay events out of order, unless the user says why that is safe. */
-@Tag("ci")
+@Tag("full")
 class FirstSlotIT extends EachPostgresVersion {
 
     private static final String SLOTS = "SELECT slot_name FROM pg_replication_slots";

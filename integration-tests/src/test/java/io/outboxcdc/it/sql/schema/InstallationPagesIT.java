@@ -27,7 +27,7 @@ import static io.outboxcdc.it.sql.schema.SchemaCommands.schema;
 import static org.assertj.core.api.Assertions.assertThat;
 
 /** Follows the pages that install and remove the SQL, and compares their description with the catalog. */
-@Tag("ci")
+@Tag("full")
 @RequiresProgram({"psql", "setsid"})
 class InstallationPagesIT extends EachPostgresVersion {
 

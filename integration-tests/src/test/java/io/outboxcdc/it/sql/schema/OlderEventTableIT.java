@@ -22,7 +22,7 @@ class OlderEventTableIT {
 
     @ParameterizedTest
     @MethodSource("io.outboxcdc.it.sql.fixture.PostgresVersion#available")
-    @Tag("ci")
+    @Tag("full")
     void anEventThatTheOlderTableDiscardsIsNotPublished(PostgresVersion version) throws SQLException {
         List<String> blocks = DocumentedSql.of("how-to/write-events.md#migrate-from-your-own-poller");
         String olderTable = blocks.get(0);

@@ -20,7 +20,7 @@ import static io.outboxcdc.it.sql.schema.SchemaCommands.schema;
 import static org.assertj.core.api.Assertions.assertThat;
 
 /** {@code schema remove} leaves only the outbox, and what others use. */
-@Tag("ci")
+@Tag("full")
 class SchemaRemoveIT extends EachPostgresVersion {
 
     @Test

@@ -28,7 +28,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 /** The output of {@code schema sql} installs and upgrades a pipeline under Flyway and psql. */
-@Tag("ci")
+@Tag("full")
 class SchemaSqlIT extends EachPostgresVersion {
 
     private static final String WRITERS_PRIVILEGES = """

@@ -20,7 +20,7 @@ import static io.outboxcdc.it.sql.schema.SchemaCommands.schema;
 import static org.assertj.core.api.Assertions.assertThat;
 
 /** {@code schema apply --secrets-dir} generates passwords, and replaces neither a file nor a password. */
-@Tag("ci")
+@Tag("full")
 class SecretFilesIT extends EachPostgresVersion {
 
     private static final String HASHES = "SELECT rolpassword FROM pg_authid WHERE rolpassword IS NOT NULL ORDER BY 1";

@@ -26,7 +26,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 /** Two teams have a database each on one server. The roles of one installation give nothing in the other database. */
-@Tag("ci")
+@Tag("full")
 class SharedRolesIT {
 
     private static final Map<String, String> SERVER =

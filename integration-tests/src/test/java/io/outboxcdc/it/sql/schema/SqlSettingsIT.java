@@ -29,7 +29,7 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 /** What settings do and what is refused: the same on every version, so the oldest and the newest will do. */
 @ParameterizedClass
 @EnumSource(names = {"PG14", "PG18"})
-@Tag("ci")
+@Tag("full")
 class SqlSettingsIT {
     @RegisterExtension
     final Databases databases = new Databases();

@@ -21,7 +21,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 /** Compares the catalog, so an object that is missing from the lists in uninstall.sql fails here. */
-@Tag("ci")
+@Tag("full")
 class UninstallIT extends EachPostgresVersion {
 
     private static final SqlScripts UNINSTALL = SqlScripts.migrations().only("migrations/uninstall.sql");

@@ -27,7 +27,7 @@ import static io.outboxcdc.it.sql.schema.SchemaCommands.schema;
 import static org.assertj.core.api.Assertions.assertThat;
 
 /** The relay, the audit and the repairs refuse a schema before 0.11.0, and no other. */
-@Tag("ci")
+@Tag("full")
 class UpgradeCheckIT extends EachPostgresVersion {
 
     private static final String CODE = "UPGRADE_REQUIRED";
