@@ -21,18 +21,16 @@ public enum DebeziumField implements PrivateField {
     QUEUE_HAS_BATCH("io.debezium.connector.base.ChangeEventQueue", "isFull"),
     QUEUE_BATCH_SIZE("io.debezium.connector.base.ChangeEventQueue", "maxBatchSize"),
 
-    // The reader waits on its socket instead of sleeping.
-    // Debezium has no getter for the streaming source before 3.4.
-    STREAMING_SOURCE("io.debezium.pipeline.ChangeEventSourceCoordinator", "streamingSource"),
-    IDLE_PAUSE("io.debezium.connector.postgresql.PostgresStreamingChangeEventSource", "pauseNoMessage"),
+    // The reader waits on its socket instead of sleeping. The driver's blocking read holds the lock that confirmations
+    // need.
     PG_STREAM("org.postgresql.core.QueryExecutorBase", "pgStream"),
-    PG_INPUT("org.postgresql.core.PGStream", "pgInput"),
-    PG_NEXT_PROBE("org.postgresql.core.PGStream", "nextStreamAvailableCheckTime"),
 
     // Debezium's stream does not report the position of keepalives.
     DRIVER_STREAM("io.debezium.connector.postgresql.connection.PostgresReplicationConnection$1", "val$stream"),
 
     // The binlog guard watches the client's reconnects, and closes the queue after a failure. It needs Debezium 3.3.
+    // Debezium has no getter for the streaming source before 3.4.
+    STREAMING_SOURCE("io.debezium.pipeline.ChangeEventSourceCoordinator", "streamingSource"),
     BINLOG_CLIENT("io.debezium.connector.binlog.BinlogStreamingChangeEventSource", "client"),
     QUEUE_PROVIDER("io.debezium.connector.base.ChangeEventQueue", "queue"),
 

@@ -15,19 +15,21 @@ import java.util.Optional;
  *
  * @param driver the stream below it, which alone knows the keepalives; empty if this Debezium version hides it elsewhere
  */
-record OpenStream(ReplicationStream stream, Connection connection, Optional<PGReplicationStream> driver) {
+record OpenStream(
+        ReplicationStream stream, Connection connection, SocketWait input, Optional<PGReplicationStream> driver) {
 
     private static final Logger LOG = LoggerFactory.getLogger(OpenStream.class);
 
     static OpenStream of(ReplicationStream stream, Connection connection) {
+        SocketWait input = SocketWait.on(connection);
         try {
-            return new OpenStream(
-                    stream, connection, Optional.of((PGReplicationStream) DebeziumField.DRIVER_STREAM.of(stream)));
+            return new OpenStream(stream, connection, input, Optional.of((PGReplicationStream)
+                    DebeziumField.DRIVER_STREAM.of(stream)));
         } catch (ReflectiveOperationException | RuntimeException e) {
             LOG.warn(
                     "Cannot read keepalives in this Debezium version ({}). Set heartbeat.action.query, or a quiet slot retains WAL.",
                     e.toString());
-            return new OpenStream(stream, connection, Optional.empty());
+            return new OpenStream(stream, connection, input, Optional.empty());
         }
     }
 

@@ -38,7 +38,7 @@ public final class ResumableConnection implements ReplicationConnection {
         this.acknowledged = acknowledged;
     }
 
-    public JdbcConnection jdbc() {
+    private JdbcConnection jdbc() {
         return (JdbcConnection) debezium;
     }
 

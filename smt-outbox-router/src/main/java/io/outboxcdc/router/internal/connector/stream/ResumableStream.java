@@ -34,6 +34,9 @@ final class ResumableStream implements ReplicationStream {
 
     private long reads;
 
+    /** Whether the last read told Debezium that nothing is pending. */
+    private boolean idle;
+
     ResumableStream(OpenStream first, Reconnection reconnection) {
         this.reconnection = reconnection;
         current = first;
@@ -69,6 +72,10 @@ final class ResumableStream implements ReplicationStream {
         }
     }
 
+    /**
+     * Debezium sends a heartbeat after a read that returns false, and sleeps after five of them in a row. Every second idle read
+     * therefore waits for the socket and returns true, so that no change arrives during a sleep.
+     */
     @Override
     public boolean readPending(ReplicationMessageProcessor processor) throws SQLException, InterruptedException {
         boolean first = beginRead() == 1;
@@ -76,8 +83,11 @@ final class ResumableStream implements ReplicationStream {
             if (disconnected) {
                 resume();
             }
+            boolean waited = idle && current.input().await();
+            boolean received = receive(processor);
             // Debezium confirms nothing before its first message, which a quiet slot never sends.
-            return receive(processor) || first;
+            idle = !received && !waited && !first;
+            return !idle;
         } finally {
             receiving = false;
         }

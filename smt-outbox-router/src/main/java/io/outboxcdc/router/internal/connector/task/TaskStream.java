@@ -36,7 +36,6 @@ public final class TaskStream implements AutoCloseable {
     private final DisabledSafeguards disabled;
     private volatile Optional<ListPublisher> list = Optional.empty();
     private volatile Optional<ListPosition> storedListPosition = Optional.empty();
-    private volatile Optional<ResumableConnection> replication = Optional.empty();
     private volatile Optional<StreamTuning> tuning = Optional.empty();
     private volatile Optional<SlotConfirmer> confirmer = Optional.empty();
     private volatile boolean checked;
@@ -85,23 +84,18 @@ public final class TaskStream implements AutoCloseable {
     }
 
     public ReplicationConnection connect(ReplicationConnection debezium, SlotAttachment slot) {
-        replication = Optional.of(new ResumableConnection(
+        return new ResumableConnection(
                 debezium,
                 slot,
                 // The records of a recovery list make no room in Debezium's queue.
                 () -> publishesList
                         ? 0
-                        : delivery.guard().map(DeliveryGuard::answeredWrites).orElse(0L)));
-        return replication.get();
+                        : delivery.guard().map(DeliveryGuard::answeredWrites).orElse(0L));
     }
 
     public void started(ChangeEventSourceCoordinator<?, ?> coordinator) {
         tuning = Optional.of(new StreamTuning(
-                coordinator,
-                replication.map(ResumableConnection::jdbc),
-                config,
-                delivery.guard().isPresent() && !delivery.isExactlyOnce(),
-                disabled));
+                coordinator, config, delivery.guard().isPresent() && !delivery.isExactlyOnce(), disabled));
         confirmer = Optional.of(new SlotConfirmer(
                 config.getString(PostgresConnectorConfig.SLOT_NAME),
                 this::confirmableOffset,

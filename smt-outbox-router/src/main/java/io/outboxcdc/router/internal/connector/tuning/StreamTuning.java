@@ -3,7 +3,6 @@ package io.outboxcdc.router.internal.connector.tuning;
 import io.debezium.config.CommonConnectorConfig;
 import io.debezium.config.Configuration;
 import io.debezium.connector.base.ChangeEventQueue;
-import io.debezium.jdbc.JdbcConnection;
 import io.debezium.pipeline.DataChangeEvent;
 import io.debezium.pipeline.source.spi.EventMetadataProvider;
 import io.debezium.pipeline.spi.ChangeEventCreator;
@@ -49,21 +48,13 @@ public final class StreamTuning {
     }
 
     private final Object coordinator;
-    private final Optional<JdbcConnection> replication;
     private final HeapShare heap;
     private Optional<BacklogPacer> pacer = Optional.empty();
     private Optional<QueuePoller> poller = Optional.empty();
-    private boolean readerTuned;
 
     /** {@code atLeastOnce} is whether the task is known to write to Kafka without transactions. */
-    public StreamTuning(
-            Object coordinator,
-            Optional<JdbcConnection> replication,
-            Configuration config,
-            boolean atLeastOnce,
-            DisabledSafeguards disabled) {
+    public StreamTuning(Object coordinator, Configuration config, boolean atLeastOnce, DisabledSafeguards disabled) {
         this.coordinator = coordinator;
-        this.replication = replication;
         heap = HeapShare.open(config.getLong(CommonConnectorConfig.MAX_QUEUE_SIZE_IN_BYTES));
         int batchSize = config.getInteger(CommonConnectorConfig.MAX_BATCH_SIZE);
         failureOf(this::limitHeap).ifPresent(cause -> disabled.add(Safeguard.HEAP_LIMIT, cause.toString()));
@@ -97,28 +88,12 @@ public final class StreamTuning {
         }
         List<SourceRecord> records = poller.isPresent() ? poller.get().poll() : debezium.records();
         pacer.ifPresent(present -> present.polled(records));
-        if (!readerTuned && replication.isPresent()) {
-            tune("reader", this::tuneReader);
-        }
         return records;
     }
 
     /** Leaves this task's share of the heap to the others. */
     public void stop() {
         heap.close();
-    }
-
-    /** Installs {@link SocketWait} if Debezium's reader exists yet. Debezium creates it on another thread, after any snapshot. */
-    private void tuneReader() throws ReflectiveOperationException {
-        // Set first, so that a failure is not retried.
-        readerTuned = true;
-        Object source =
-                DebeziumField.STREAMING_SOURCE.in(coordinator.getClass()).get(coordinator);
-        if (source == null) {
-            readerTuned = false;
-        } else {
-            SocketWait.install(source, replication.orElseThrow());
-        }
     }
 
     private void limitHeap() throws ReflectiveOperationException {

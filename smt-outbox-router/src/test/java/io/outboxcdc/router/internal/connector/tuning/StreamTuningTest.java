@@ -14,7 +14,6 @@ import java.time.Duration;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
-import java.util.Optional;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
@@ -37,7 +36,7 @@ class StreamTuningTest {
     @Test
     void missingGaugesLeaveTheHeapLimitAndThePollerOn() throws Exception {
         Coordinator coordinator = new Coordinator();
-        StreamTuning tuning = new StreamTuning(coordinator, Optional.empty(), Configuration.empty(), true, disabled);
+        StreamTuning tuning = new StreamTuning(coordinator, Configuration.empty(), true, disabled);
         DataChangeEvent event = coordinator.eventDispatcher.changeEventCreator.createDataChangeEvent(RECORD);
 
         coordinator.eventDispatcher.queue.enqueue(event);
@@ -50,7 +49,7 @@ class StreamTuningTest {
 
     @Test
     void aMissingHeapLimitIsReportedAndDebeziumStillDelivers() throws Exception {
-        StreamTuning tuning = new StreamTuning(new Object(), Optional.empty(), Configuration.empty(), true, disabled);
+        StreamTuning tuning = new StreamTuning(new Object(), Configuration.empty(), true, disabled);
 
         assertThat(tuning.poll(() -> List.of(RECORD))).containsExactly(RECORD);
         assertThat(disabled.label()).contains("HEAP_LIMIT");
