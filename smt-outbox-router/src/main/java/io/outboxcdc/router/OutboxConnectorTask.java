@@ -13,6 +13,7 @@ import io.debezium.function.LogPositionValidator;
 import io.debezium.pipeline.ChangeEventSourceCoordinator;
 import io.debezium.pipeline.spi.Offsets;
 import io.debezium.schema.DatabaseSchema;
+import io.debezium.service.spi.ServiceRegistry;
 import io.debezium.spi.snapshot.Snapshotter;
 import io.outboxcdc.router.internal.connector.continuity.ContinuityGuard;
 import io.outboxcdc.router.internal.connector.continuity.SlotAttachment;
@@ -86,8 +87,8 @@ public final class OutboxConnectorTask extends PostgresConnectorTask {
         errors.connecting();
         ChangeEventSourceCoordinator<PostgresPartition, PostgresOffsetContext> started;
         try {
-            // This calls validateSchemaHistory, then createReplicationConnection. Both use the stream set above.
-            started = super.start(config);
+            // This calls the next three methods, which use the stream set above.
+            started = super.start(stream.get().tuning().debeziumSettings());
         } catch (RuntimeException e) {
             throw errors.classify(
                     StreamErrors.retriableIfDisconnected(LoginErrors.explain(e, config.asMap()), hasConnected));
@@ -97,6 +98,12 @@ public final class OutboxConnectorTask extends PostgresConnectorTask {
         stream.get().started(started);
         hasConnected = true;
         return started;
+    }
+
+    @Override
+    protected void registerServiceProviders(ServiceRegistry services) {
+        super.registerServiceProviders(services);
+        stream.orElseThrow().tuning().register(services);
     }
 
     /** Chooses where to read. This is the hook for that, because Debezium calls it at every start, before it creates or reads the slot. */

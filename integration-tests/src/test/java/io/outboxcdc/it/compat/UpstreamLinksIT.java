@@ -39,6 +39,8 @@ class UpstreamLinksIT {
                     "3.4",
             "OutboxRouter overrides no getConfigFields", "3.5",
             "internal/binlog/FailStopQueue (overrides no |needs .*QueueProvider.)(name|close).*", "3.6",
+            // The task creates it only if the version accepts a queue provider.
+            "internal/connector/tuning/BatchQueue.*", "3.6",
             // Only a version that has these types produces a column of them.
             "internal/smt/decode/TimeFormat needs io/debezium/time/Structured.*", "3.7");
 

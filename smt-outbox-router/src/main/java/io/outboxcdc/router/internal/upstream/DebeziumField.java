@@ -4,22 +4,12 @@ import java.util.List;
 
 /** The private fields of Debezium and its JDBC driver. Only those of the binlog guard affect delivery; the others save time, memory or WAL. */
 public enum DebeziumField implements PrivateField {
-    // Batches are limited by the size of their rows, which is cheaper and closer to what Kafka receives.
-    EVENT_DISPATCHER("io.debezium.pipeline.ChangeEventSourceCoordinator", "eventDispatcher"),
-    EVENT_CREATOR("io.debezium.pipeline.EventDispatcher", "changeEventCreator"),
-
     // The gauges of the last event are sampled, because each refresh formats text.
     STREAMING_METRICS("io.debezium.pipeline.ChangeEventSourceCoordinator", "streamingMetrics"),
     EVENT_METER("io.debezium.pipeline.metrics.PipelineMetrics", "commonEventMeter"),
     EVENT_METADATA("io.debezium.pipeline.meters.CommonEventMeter", "metadataProvider"),
     STREAMING_METER("io.debezium.pipeline.metrics.DefaultStreamingChangeEventSourceMetrics", "streamingMeter"),
     STREAMING_METADATA("io.debezium.pipeline.meters.StreamingMeter", "metadataProvider"),
-
-    // A poll wakes at the first record. The queue's own poll waits for a full batch.
-    QUEUE("io.debezium.pipeline.EventDispatcher", "queue"),
-    QUEUE_LOCK("io.debezium.connector.base.ChangeEventQueue", "lock"),
-    QUEUE_HAS_BATCH("io.debezium.connector.base.ChangeEventQueue", "isFull"),
-    QUEUE_BATCH_SIZE("io.debezium.connector.base.ChangeEventQueue", "maxBatchSize"),
 
     // The reader waits on its socket instead of sleeping. The driver's blocking read holds the lock that confirmations
     // need.
@@ -34,7 +24,8 @@ public enum DebeziumField implements PrivateField {
     BINLOG_CLIENT("io.debezium.connector.binlog.BinlogStreamingChangeEventSource", "client"),
     QUEUE_PROVIDER("io.debezium.connector.base.ChangeEventQueue", "queue"),
 
-    // The start of the binlog guard's path to its task: see QueueOwner.
+    // The path to a task of Debezium's own class, which Debezium passes to no extension: see QueueOwner.
+    QUEUE("io.debezium.pipeline.EventDispatcher", "queue"),
     LOGGING_CONTEXT("io.debezium.connector.base.ChangeEventQueue", "loggingContextSupplier");
 
     private final String owner;

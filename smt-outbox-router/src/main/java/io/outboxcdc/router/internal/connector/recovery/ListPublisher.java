@@ -1,6 +1,7 @@
 package io.outboxcdc.router.internal.connector.recovery;
 
 import com.fasterxml.jackson.databind.JsonNode;
+import io.debezium.config.Configuration;
 import io.debezium.connector.postgresql.PostgresConnectorConfig;
 import io.outboxcdc.router.internal.connector.continuity.ContinuityGuard;
 import io.outboxcdc.router.internal.connector.continuity.Session;
@@ -47,9 +48,13 @@ public final class ListPublisher implements AutoCloseable {
         this.reader = reader;
     }
 
-    /** Empty if the stored offset leaves nothing to publish. Call it before Debezium's reader starts. */
+    /**
+     * Empty if the stored offset leaves nothing to publish. Call it before Debezium's reader starts. {@code limits} has
+     * the user's limits for a batch, which Debezium's settings lack.
+     */
     public static Optional<ListPublisher> start(
             StreamSettings settings,
+            Configuration limits,
             PostgresConnectorConfig config,
             Map<String, String> partition,
             ContinuityGuard.Start start) {
@@ -76,7 +81,7 @@ public final class ListPublisher implements AutoCloseable {
                     position.published(),
                     position.events());
             ListReader reader = new ListReader(
-                    settings, config, list.get(), new ListedChanges(tables, config, partition, start), position);
+                    settings, limits, list.get(), new ListedChanges(tables, config, partition, start), position);
             return Optional.of(new ListPublisher(settings, list.get(), reader));
         } catch (SQLException e) {
             throw failure(settings, e);

@@ -1,6 +1,7 @@
 package io.outboxcdc.router.internal.connector.recovery;
 
 import io.debezium.config.CommonConnectorConfig;
+import io.debezium.config.Configuration;
 import io.outboxcdc.router.internal.connector.DaemonThreads;
 import io.outboxcdc.router.internal.connector.continuity.ContinuityGuard;
 import io.outboxcdc.router.internal.connector.continuity.Session;
@@ -55,20 +56,15 @@ final class ListReader implements AutoCloseable {
     private volatile ListPosition position;
 
     ListReader(
-            StreamSettings settings,
-            CommonConnectorConfig config,
-            StoredList list,
-            ListedChanges changes,
-            ListPosition start)
+            StreamSettings settings, Configuration limits, StoredList list, ListedChanges changes, ListPosition start)
             throws SQLException {
         this.settings = settings;
         this.list = list;
         this.changes = changes;
         position = start;
-        size = new BatchSize(config.getMaxBatchSize());
-        maxBytes = config.getMaxQueueSizeInBytes() > 0
-                ? Math.min(config.getMaxQueueSizeInBytes(), MAX_BATCH_BYTES)
-                : MAX_BATCH_BYTES;
+        size = new BatchSize(limits.getInteger(CommonConnectorConfig.MAX_BATCH_SIZE));
+        long queueBytes = limits.getLong(CommonConnectorConfig.MAX_QUEUE_SIZE_IN_BYTES);
+        maxBytes = queueBytes > 0 ? Math.min(queueBytes, MAX_BATCH_BYTES) : MAX_BATCH_BYTES;
         session = StoredList.connect(settings);
         executor = Executors.newSingleThreadExecutor(new DaemonThreads("outbox-list-" + settings.slot()));
         next = executor.submit(() -> read(start));

@@ -34,9 +34,9 @@ public final class TaskStream implements AutoCloseable {
     private final TaskDelivery delivery;
     private final ContinuityGuard continuity;
     private final DisabledSafeguards disabled;
+    private final StreamTuning tuning;
     private volatile Optional<ListPublisher> list = Optional.empty();
     private volatile Optional<ListPosition> storedListPosition = Optional.empty();
-    private volatile Optional<StreamTuning> tuning = Optional.empty();
     private volatile Optional<SlotConfirmer> confirmer = Optional.empty();
     private volatile boolean checked;
     private volatile boolean publishesList;
@@ -47,6 +47,11 @@ public final class TaskStream implements AutoCloseable {
         this.delivery = delivery;
         this.continuity = continuity;
         this.disabled = disabled;
+        tuning = new StreamTuning(config, delivery.guard().isPresent() && !delivery.isExactlyOnce());
+    }
+
+    public StreamTuning tuning() {
+        return tuning;
     }
 
     /** Decides where to read, and aligns the holds and the recovery list with that. Empty if the task only takes a snapshot. */
@@ -64,7 +69,7 @@ public final class TaskStream implements AutoCloseable {
             start = continuity.start(config, postgres, snapshotter, rewound::get, delivery.labels());
             link.start(settings, config.asMap(), start, delivery.isExactlyOnce());
         }
-        list = ListPublisher.start(settings, postgres, delivery.partition(), start);
+        list = ListPublisher.start(settings, config, postgres, delivery.partition(), start);
         // Only the offset tells outboxctl how many listed rows were deleted, so later offsets repeat such a position.
         storedListPosition = ListPosition.of(start.stored()).filter(position -> position.gone() != 0);
         if (continuity.lacksReceipt() && !delivery.isEmbedded()) {
@@ -94,8 +99,7 @@ public final class TaskStream implements AutoCloseable {
     }
 
     public void started(ChangeEventSourceCoordinator<?, ?> coordinator) {
-        tuning = Optional.of(new StreamTuning(
-                coordinator, config, delivery.guard().isPresent() && !delivery.isExactlyOnce(), disabled));
+        tuning.started(coordinator, disabled);
         confirmer = Optional.of(new SlotConfirmer(
                 config.getString(PostgresConnectorConfig.SLOT_NAME),
                 this::confirmableOffset,
@@ -105,9 +109,7 @@ public final class TaskStream implements AutoCloseable {
     /** The next records that Kafka lacks, each with its {@link RecordOffset}. A recovery list precedes the slot's changes. */
     public List<SourceRecord> poll(StreamTuning.Poll debezium) throws InterruptedException {
         publishesList = list.filter(ListPublisher::hasMore).isPresent();
-        List<SourceRecord> records = publishesList
-                ? list.get().poll()
-                : continuity.undelivered(tuning.orElseThrow().poll(debezium));
+        List<SourceRecord> records = publishesList ? list.get().poll() : continuity.undelivered(tuning.poll(debezium));
         RecordOffset.Labels labels = continuity.labels(disabled.label());
         ListPosition listed = list.map(ListPublisher::position).orElse(storedListPosition.orElse(null));
         return IdentityRecord.copiesOf(records, offset -> RecordOffset.labelled(offset, labels, listed));
@@ -122,7 +124,7 @@ public final class TaskStream implements AutoCloseable {
     @Override
     public void close() {
         confirmer.ifPresent(SlotConfirmer::close);
-        tuning.ifPresent(StreamTuning::stop);
+        tuning.stop();
         list.ifPresent(ListPublisher::close);
     }
 

@@ -1,6 +1,5 @@
 package io.outboxcdc.router.internal.connector.tuning;
 
-import io.debezium.connector.base.ChangeEventQueueMetrics;
 import io.outboxcdc.router.internal.connector.offset.SourceOffset;
 import org.apache.kafka.connect.source.SourceRecord;
 
@@ -14,9 +13,10 @@ import java.util.function.LongSupplier;
  */
 final class BacklogPacer {
 
+    static final long STEP_MILLIS = 10;
+
     private static final long BACKLOG_AGE_MILLIS = 1000;
     private static final long MAX_INTERVAL_MILLIS = 200;
-    private static final long STEP_MILLIS = 10;
 
     /**
      * The lowest event rate that counts as a backlog. A slower stream is never delayed, even if clock skew makes its events look
@@ -24,29 +24,16 @@ final class BacklogPacer {
      */
     private static final int MIN_EVENTS_PER_MILLI = 2;
 
-    /**
-     * The fraction of the batch size, or of the queue's byte limit, at which waiting ends. A full queue would block Debezium's
-     * reader.
-     */
+    /** A full queue would block Debezium's reader. */
     private static final double MAX_FILL = 0.75;
 
-    private final ChangeEventQueueMetrics queue;
-    private final int maxBatchSize;
     private final LongSupplier epochMillis;
     private boolean backlog;
     private long polledMillis;
     private int lastQueued;
 
-    BacklogPacer(ChangeEventQueueMetrics queue, int maxBatchSize, LongSupplier epochMillis) {
-        this.queue = queue;
-        this.maxBatchSize = maxBatchSize;
+    BacklogPacer(LongSupplier epochMillis) {
         this.epochMillis = epochMillis;
-    }
-
-    void beforePoll() throws InterruptedException {
-        while (shouldWait()) {
-            Thread.sleep(STEP_MILLIS);
-        }
     }
 
     void polled(List<SourceRecord> records) {
@@ -57,17 +44,15 @@ final class BacklogPacer {
         backlog = offset != null && polledMillis - SourceOffset.commitMillis(offset) > BACKLOG_AGE_MILLIS;
     }
 
-    boolean shouldWait() {
-        int queued = queue.totalCapacity() - queue.remainingCapacity();
+    /** Whether to wait another step. {@code fill} is the used fraction of a batch or of the queue, whichever is larger. */
+    boolean shouldWait(int queued, double fill) {
         boolean growing = queued > lastQueued;
         lastQueued = queued;
         long elapsed = Math.abs(epochMillis.getAsLong() - polledMillis);
-        long maxBytes = queue.maxQueueSizeInBytes();
         return backlog
                 && growing
                 && elapsed < MAX_INTERVAL_MILLIS
                 && queued >= elapsed * MIN_EVENTS_PER_MILLI
-                && queued < maxBatchSize * MAX_FILL
-                && (maxBytes == 0 || queue.currentQueueSizeInBytes() < maxBytes * MAX_FILL);
+                && fill < MAX_FILL;
     }
 }

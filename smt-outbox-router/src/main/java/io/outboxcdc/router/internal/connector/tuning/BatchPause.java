@@ -6,6 +6,9 @@ import java.time.Duration;
 @FunctionalInterface
 interface BatchPause {
 
+    /** The longest wait for a batch. An idle task notices a stop, a pause or a failed stream after this long. */
+    Duration MAX_WAIT = Duration.ofMillis(250);
+
     /** The pause in nanoseconds, after a batch that took this long to send. */
     long after(long sendingNanos);
 

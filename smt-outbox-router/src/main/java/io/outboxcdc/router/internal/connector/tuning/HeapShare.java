@@ -15,31 +15,35 @@ final class HeapShare implements AutoCloseable {
      */
     private static final int HEAP_DIVISOR = 8;
 
+    /** The number of tasks that a limit allows for if it cannot change after the start. */
+    private static final int ASSUMED_TASKS = 16;
+
     /** Debezium's envelope, source block and offset. */
     private static final int RECORD_OVERHEAD_BYTES = 2048;
 
     private static final Set<HeapShare> OF_WORKER = ConcurrentHashMap.newKeySet();
 
     private final Set<HeapShare> open;
-    private final double limitPerHeapByte;
+    private final long allQueuesBytes;
 
-    HeapShare(Set<HeapShare> open, long heapBytes, long queueLimitBytes) {
+    HeapShare(Set<HeapShare> open, long heapBytes) {
         this.open = open;
-        limitPerHeapByte = (double) queueLimitBytes * HEAP_DIVISOR / heapBytes;
+        allQueuesBytes = heapBytes / HEAP_DIVISOR;
         open.add(this);
     }
 
-    static long ofAllQueues() {
-        return Runtime.getRuntime().maxMemory() / HEAP_DIVISOR;
+    static HeapShare open() {
+        return new HeapShare(OF_WORKER, Runtime.getRuntime().maxMemory());
     }
 
-    static HeapShare open(long queueLimitBytes) {
-        return new HeapShare(OF_WORKER, Runtime.getRuntime().maxMemory(), queueLimitBytes);
+    /** The fraction of this share that the records take. */
+    double usedBy(long records, long rowBytes) {
+        return (double) (rowBytes + records * RECORD_OVERHEAD_BYTES) * open.size() / allQueuesBytes;
     }
 
-    /** What a record counts toward the queue's byte limit, so that the queue is full at that limit or at this share, whichever comes first. */
-    long weigh(long recordBytes) {
-        return Math.max(recordBytes, (long) ((recordBytes + RECORD_OVERHEAD_BYTES) * limitPerHeapByte * open.size()));
+    /** The limit for Debezium's own queue, whose estimate of a record includes the overhead. */
+    long fixedBytes() {
+        return allQueuesBytes / Math.max(ASSUMED_TASKS, open.size());
     }
 
     @Override

@@ -1,27 +1,27 @@
 package io.outboxcdc.router.internal.connector.tuning;
 
-import io.debezium.config.CommonConnectorConfig;
 import io.debezium.config.Configuration;
-import io.debezium.connector.base.ChangeEventQueue;
-import io.debezium.pipeline.DataChangeEvent;
 import io.debezium.pipeline.source.spi.EventMetadataProvider;
-import io.debezium.pipeline.spi.ChangeEventCreator;
+import io.debezium.service.spi.ServiceRegistry;
 import io.outboxcdc.router.internal.connector.delivery.DisabledSafeguards;
 import io.outboxcdc.router.internal.upstream.DebeziumField;
 import io.outboxcdc.sql.internal.task.Safeguard;
 import org.apache.kafka.connect.source.SourceRecord;
+import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 import java.time.Duration;
 import java.util.List;
 import java.util.Map;
-import java.util.Optional;
-import java.util.function.LongUnaryOperator;
+
+import static io.debezium.config.CommonConnectorConfig.MAX_BATCH_SIZE;
+import static io.debezium.config.CommonConnectorConfig.MAX_QUEUE_SIZE_IN_BYTES;
+import static io.debezium.config.CommonConnectorConfig.POLL_INTERVAL_MS;
 
 /**
- * Replaces some of Debezium's internal objects with cheaper versions. The stream is correct with either version, so they can be
- * replaced while it runs. A replacement that fails is reported, and does not affect the others.
+ * Gives one start of Debezium a {@link BatchQueue}. Before Debezium 3.6, or if the user has chosen a queue provider, Debezium polls
+ * its own queue, under a fixed limit on its bytes.
  */
 public final class StreamTuning {
 
@@ -30,7 +30,7 @@ public final class StreamTuning {
     /** Marks settings whose poll interval is not the user's. */
     private static final String PACED = "internal.outbox.poll.paced";
 
-    /** For Debezium's own polling, which remains where a replacement fails. */
+    /** For Debezium's own polling. */
     private static final String UNTUNED_INTERVAL_MILLIS = "20";
 
     /** Without transactions a batch is cheap, and waiting for more events only delays them. */
@@ -42,97 +42,89 @@ public final class StreamTuning {
         List<SourceRecord> records() throws InterruptedException;
     }
 
-    @FunctionalInterface
-    private interface Step {
-        void apply() throws ReflectiveOperationException;
-    }
-
-    private final Object coordinator;
-    private final HeapShare heap;
-    private Optional<BacklogPacer> pacer = Optional.empty();
-    private Optional<QueuePoller> poller = Optional.empty();
+    private final Configuration config;
+    private final HeapShare heap = HeapShare.open();
+    private final @Nullable BatchQueue queue;
 
     /** {@code atLeastOnce} is whether the task is known to write to Kafka without transactions. */
-    public StreamTuning(Object coordinator, Configuration config, boolean atLeastOnce, DisabledSafeguards disabled) {
-        this.coordinator = coordinator;
-        heap = HeapShare.open(config.getLong(CommonConnectorConfig.MAX_QUEUE_SIZE_IN_BYTES));
-        int batchSize = config.getInteger(CommonConnectorConfig.MAX_BATCH_SIZE);
-        failureOf(this::limitHeap).ifPresent(cause -> disabled.add(Safeguard.HEAP_LIMIT, cause.toString()));
-        tune("gauges", this::sampleGauges);
-        tune("batches", () -> pacer = Optional.of(new BacklogPacer(queue(), batchSize, System::currentTimeMillis)));
-        tune("polling", () -> poller = Optional.of(new QueuePoller(queue(), pause(config, atLeastOnce))));
+    public StreamTuning(Configuration config, boolean atLeastOnce) {
+        this.config = config;
+        queue = acceptsQueue(config) ? new BatchQueue(config, heap, pause(config, atLeastOnce)) : null;
     }
 
-    static BatchPause pause(Configuration config, boolean atLeastOnce) {
-        if (!config.getBoolean(PACED, false)) {
-            long millis = config.getLong(CommonConnectorConfig.POLL_INTERVAL_MS);
-            return BatchPause.ofInterval(Duration.ofMillis(Math.min(millis, QueuePoller.MAX_WAIT.toMillis())));
+    private static boolean acceptsQueue(Configuration config) {
+        try {
+            Class.forName("io.debezium.connector.base.QueueProviderService");
+            return config.getString("queue.provider.type", "memory").equalsIgnoreCase("memory");
+        } catch (ClassNotFoundException e) {
+            return false;
         }
-        return atLeastOnce ? BatchPause.ofInterval(AT_LEAST_ONCE_INTERVAL) : new TransactionPause();
     }
 
-    /** Completes a task's settings with an interval and a limit on the queue's bytes, unless the user has chosen them. */
+    /** Completes a task's settings if the user has not chosen an interval. */
     public static void addDefaults(Map<String, String> settings) {
-        // Without a limit, Debezium does not weigh its records, and so the task's share of the heap would not apply.
-        settings.putIfAbsent(
-                CommonConnectorConfig.MAX_QUEUE_SIZE_IN_BYTES.name(), Long.toString(HeapShare.ofAllQueues()));
-        if (settings.putIfAbsent(CommonConnectorConfig.POLL_INTERVAL_MS.name(), UNTUNED_INTERVAL_MILLIS) == null) {
+        if (settings.putIfAbsent(POLL_INTERVAL_MS.name(), UNTUNED_INTERVAL_MILLIS) == null) {
             settings.put(PACED, "true");
         }
     }
 
-    /** Replaces Debezium's poll, and then returns within half a second. */
-    public List<SourceRecord> poll(Poll debezium) throws InterruptedException {
-        if (pacer.isPresent()) {
-            pacer.get().beforePoll();
+    static BatchPause pause(Configuration config, boolean atLeastOnce) {
+        if (!config.getBoolean(PACED, false)) {
+            return BatchPause.ofInterval(Duration.ofMillis(intervalMillis(config)));
         }
-        List<SourceRecord> records = poller.isPresent() ? poller.get().poll() : debezium.records();
-        pacer.ifPresent(present -> present.polled(records));
-        return records;
+        return atLeastOnce ? BatchPause.ofInterval(AT_LEAST_ONCE_INTERVAL) : new TransactionPause();
     }
 
-    /** Leaves this task's share of the heap to the others. */
-    public void stop() {
-        heap.close();
+    private static long intervalMillis(Configuration config) {
+        return Math.min(config.getLong(POLL_INTERVAL_MS), BatchPause.MAX_WAIT.toMillis());
     }
 
-    private void limitHeap() throws ReflectiveOperationException {
-        LongUnaryOperator weight = heap::weigh;
-        ChangeEventCreator creator = record -> new RowSizedEvent(record, weight);
-        DebeziumField.EVENT_CREATOR.set(DebeziumField.EVENT_DISPATCHER.of(coordinator), creator);
+    /** The settings to start Debezium with. Their limits are not the user's. */
+    public Configuration debeziumSettings() {
+        Configuration.Builder settings = config.edit().with(POLL_INTERVAL_MS, intervalMillis(config));
+        if (queue != null) {
+            // The queue applies both limits itself.
+            return settings.with(MAX_BATCH_SIZE, 1)
+                    .with(MAX_QUEUE_SIZE_IN_BYTES, 0)
+                    .build();
+        }
+        long chosen = config.getLong(MAX_QUEUE_SIZE_IN_BYTES);
+        long limit = chosen > 0 ? Math.min(chosen, heap.fixedBytes()) : heap.fixedBytes();
+        return settings.with(MAX_QUEUE_SIZE_IN_BYTES, limit).build();
     }
 
-    private void sampleGauges() throws ReflectiveOperationException {
-        Object metrics = DebeziumField.STREAMING_METRICS.of(coordinator);
-        sample(DebeziumField.EVENT_METER.of(metrics), DebeziumField.EVENT_METADATA);
-        sample(DebeziumField.STREAMING_METER.of(metrics), DebeziumField.STREAMING_METADATA);
+    /** Call it after Debezium has registered its own services. */
+    public void register(ServiceRegistry services) {
+        if (queue != null) {
+            queue.register(services);
+        }
+    }
+
+    /** Call it when Debezium has started. */
+    public void started(Object coordinator, DisabledSafeguards disabled) {
+        if (queue != null && !queue.isUsed()) {
+            disabled.add(Safeguard.HEAP_LIMIT, "Debezium has ignored the task's queue provider");
+        }
+        try {
+            Object metrics = DebeziumField.STREAMING_METRICS.of(coordinator);
+            sample(DebeziumField.STREAMING_METER.of(metrics), DebeziumField.STREAMING_METADATA);
+            sample(DebeziumField.EVENT_METER.of(metrics), DebeziumField.EVENT_METADATA);
+        } catch (ReflectiveOperationException | RuntimeException | LinkageError e) {
+            LOG.warn("Cannot tune this Debezium version's gauges ({}). The task is slower as a result.", e.toString());
+        }
     }
 
     private static void sample(Object meter, DebeziumField metadata) throws ReflectiveOperationException {
         metadata.set(meter, new SampledMetadata((EventMetadataProvider) metadata.of(meter), System::nanoTime));
     }
 
-    @SuppressWarnings("unchecked") // as Debezium declares it
-    private ChangeEventQueue<DataChangeEvent> queue() throws ReflectiveOperationException {
-        return (ChangeEventQueue<DataChangeEvent>)
-                DebeziumField.QUEUE.of(DebeziumField.EVENT_DISPATCHER.of(coordinator));
+    /** Returns the next batch within half a second. */
+    public List<SourceRecord> poll(Poll debezium) throws InterruptedException {
+        return queue != null && queue.isUsed() ? queue.nextBatch(debezium) : debezium.records();
     }
 
-    private static void tune(String part, Step step) {
-        failureOf(step).ifPresent(cause -> warn(part, cause));
-    }
-
-    private static Optional<Throwable> failureOf(Step step) {
-        try {
-            step.apply();
-            return Optional.empty();
-        } catch (ReflectiveOperationException | RuntimeException | LinkageError e) {
-            return Optional.of(e);
-        }
-    }
-
-    static void warn(String part, Throwable cause) {
-        LOG.warn(
-                "Cannot tune this Debezium version's {} ({}). The task is slower as a result.", part, cause.toString());
+    /** Leaves this task's share of the heap to the others. */
+    public void stop() {
+        heap.close();
     }
 }

@@ -1,6 +1,5 @@
 package io.outboxcdc.router.internal.connector.tuning;
 
-import io.debezium.connector.base.ChangeEventQueueMetrics;
 import org.apache.kafka.connect.source.SourceRecord;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -17,30 +16,7 @@ class BacklogPacerTest {
     private int queued;
     private long queuedBytes;
 
-    private final BacklogPacer pacer = new BacklogPacer(
-            new ChangeEventQueueMetrics() {
-                @Override
-                public int totalCapacity() {
-                    return 32_000;
-                }
-
-                @Override
-                public int remainingCapacity() {
-                    return totalCapacity() - queued;
-                }
-
-                @Override
-                public long maxQueueSizeInBytes() {
-                    return 4_000_000;
-                }
-
-                @Override
-                public long currentQueueSizeInBytes() {
-                    return queuedBytes;
-                }
-            },
-            8000,
-            () -> now);
+    private final BacklogPacer pacer = new BacklogPacer(() -> now);
 
     @ParameterizedTest(name = "{0}")
     @CsvSource({
@@ -59,7 +35,7 @@ class BacklogPacerTest {
             now += 10;
             queued += eventsPerStep;
             queuedBytes += (long) eventsPerStep * eventBytes;
-        } while (pacer.shouldWait());
+        } while (shouldWait());
 
         assertThat(now - start).as(name).isEqualTo(expectedMillis);
     }
@@ -69,8 +45,8 @@ class BacklogPacerTest {
         poll(60_000);
         queued = 1000;
 
-        assertThat(pacer.shouldWait()).isTrue();
-        assertThat(pacer.shouldWait()).isFalse();
+        assertThat(shouldWait()).isTrue();
+        assertThat(shouldWait()).isFalse();
     }
 
     @Test
@@ -79,7 +55,11 @@ class BacklogPacerTest {
         pacer.polled(List.of());
         queued = 1000;
 
-        assertThat(pacer.shouldWait()).isFalse();
+        assertThat(shouldWait()).isFalse();
+    }
+
+    private boolean shouldWait() {
+        return pacer.shouldWait(queued, Math.max(queued / 8000.0, queuedBytes / 4_000_000.0));
     }
 
     private void poll(long age) {

@@ -14,7 +14,6 @@ import static org.assertj.core.api.Assertions.assertThat;
 class HeapShareTest {
 
     private static final long HEAP = 1L << 30;
-    private static final long QUEUE_LIMIT = 4 << 20;
 
     private final Set<HeapShare> worker = new HashSet<>();
 
@@ -24,7 +23,7 @@ class HeapShareTest {
         List<HeapShare> tasks = start(100);
 
         long queued = tasks.stream()
-                .mapToLong(task -> QUEUE_LIMIT / task.weigh(rowBytes))
+                .mapToLong(task -> (long) (1 / task.usedBy(1, rowBytes)))
                 .sum();
 
         assertThat(queued * (rowBytes + 2048)).isBetween(HEAP / 9, HEAP / 8);
@@ -33,16 +32,20 @@ class HeapShareTest {
     @Test
     void aTaskGetsItsWholeQueueOnceTheOthersHaveStopped() {
         List<HeapShare> tasks = start(20);
-        assertThat(tasks.get(0).weigh(200)).isGreaterThan(200);
+        assertThat(tasks.get(0).usedBy(8192, 8192 * 200)).isGreaterThan(1);
 
         tasks.subList(1, 20).forEach(HeapShare::close);
 
-        assertThat(tasks.get(0).weigh(200)).isEqualTo(200);
+        assertThat(tasks.get(0).usedBy(8192, 8192 * 200)).isLessThan(1);
+    }
+
+    @ParameterizedTest
+    @ValueSource(ints = {1, 10, 16, 100})
+    void aFixedLimitLeavesRoomForSixteenTasksOrAllThatRun(int tasks) {
+        assertThat(start(tasks).get(0).fixedBytes()).isEqualTo(HEAP / 8 / Math.max(16, tasks));
     }
 
     private List<HeapShare> start(int tasks) {
-        return Stream.generate(() -> new HeapShare(worker, HEAP, QUEUE_LIMIT))
-                .limit(tasks)
-                .toList();
+        return Stream.generate(() -> new HeapShare(worker, HEAP)).limit(tasks).toList();
     }
 }

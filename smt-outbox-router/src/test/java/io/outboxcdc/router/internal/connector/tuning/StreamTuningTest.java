@@ -1,14 +1,16 @@
 package io.outboxcdc.router.internal.connector.tuning;
 
 import io.debezium.config.Configuration;
-import io.debezium.connector.base.ChangeEventQueue;
-import io.debezium.pipeline.DataChangeEvent;
-import io.debezium.pipeline.spi.ChangeEventCreator;
+import io.debezium.connector.base.QueueProviderService;
+import io.debezium.connector.base.QueueProviderServiceProvider;
+import io.debezium.connector.postgresql.PostgresConnectorConfig;
+import io.debezium.service.spi.ServiceRegistry;
 import io.outboxcdc.router.internal.connector.delivery.DisabledSafeguards;
 import org.apache.kafka.connect.source.SourceRecord;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
+import org.junit.jupiter.params.provider.ValueSource;
 
 import java.time.Duration;
 import java.util.HashMap;
@@ -21,39 +23,57 @@ class StreamTuningTest {
 
     private static final SourceRecord RECORD = new SourceRecord(Map.of(), Map.of(), "topic", null, null);
 
-    /** Has the fields of Debezium's coordinator, except for the gauges. */
-    static final class Coordinator {
-        final Dispatcher eventDispatcher = new Dispatcher();
-    }
-
-    static final class Dispatcher {
-        ChangeEventCreator changeEventCreator = DataChangeEvent::new;
-        final ChangeEventQueue<DataChangeEvent> queue = QueuePollerTest.smallQueue();
-    }
-
     private final DisabledSafeguards disabled = new DisabledSafeguards();
 
     @Test
-    void missingGaugesLeaveTheHeapLimitAndThePollerOn() throws Exception {
-        Coordinator coordinator = new Coordinator();
-        StreamTuning tuning = new StreamTuning(coordinator, Configuration.empty(), true, disabled);
-        DataChangeEvent event = coordinator.eventDispatcher.changeEventCreator.createDataChangeEvent(RECORD);
+    void debeziumGetsTheQueueAndLeavesTheLimitsToIt() {
+        StreamTuning tuning = tuningOf(Map.of("max.queue.size.in.bytes", "1000"));
+        PostgresConnectorConfig debezium = new PostgresConnectorConfig(tuning.debeziumSettings());
+        ServiceRegistry services = debezium.getServiceRegistry();
+        services.registerServiceProvider(new QueueProviderServiceProvider());
 
-        coordinator.eventDispatcher.queue.enqueue(event);
+        tuning.register(services);
 
-        assertThat(event).isInstanceOf(RowSizedEvent.class);
-        assertThat(tuning.poll(List::of)).containsExactly(RECORD);
+        assertThat(services.getService(QueueProviderService.class).getQueueProvider())
+                .isInstanceOf(BatchQueue.class);
+        assertThat(debezium.getMaxBatchSize()).isOne();
+        assertThat(debezium.getMaxQueueSizeInBytes()).isZero();
+        tuning.started(new Object(), disabled);
         assertThat(disabled.label()).isEmpty();
         tuning.stop();
     }
 
     @Test
-    void aMissingHeapLimitIsReportedAndDebeziumStillDelivers() throws Exception {
-        StreamTuning tuning = new StreamTuning(new Object(), Configuration.empty(), true, disabled);
+    void anIgnoredQueueIsReportedAndDebeziumStillDelivers() throws Exception {
+        StreamTuning tuning = tuningOf(Map.of());
+
+        tuning.started(new Object(), disabled);
 
         assertThat(tuning.poll(() -> List.of(RECORD))).containsExactly(RECORD);
         assertThat(disabled.label()).contains("HEAP_LIMIT");
         tuning.stop();
+    }
+
+    @ParameterizedTest
+    @ValueSource(longs = {0, 1000, Long.MAX_VALUE})
+    void anotherQueueKeepsItsBatchSizeAndGetsALimitOnItsBytes(long chosen) throws Exception {
+        StreamTuning tuning = tuningOf(Map.of("queue.provider.type", "other", "max.queue.size.in.bytes", "" + chosen));
+
+        PostgresConnectorConfig debezium = new PostgresConnectorConfig(tuning.debeziumSettings());
+        tuning.started(new Object(), disabled);
+
+        assertThat(debezium.getMaxBatchSize()).isEqualTo(2048);
+        assertThat(debezium.getMaxQueueSizeInBytes())
+                .isBetween(1L, chosen == 1000 ? chosen : Runtime.getRuntime().maxMemory() / 128);
+        assertThat(debezium.getPollInterval()).hasMillis(250);
+        assertThat(tuning.poll(() -> List.of(RECORD))).containsExactly(RECORD);
+        assertThat(disabled.label()).isEmpty();
+        tuning.stop();
+    }
+
+    private static StreamTuning tuningOf(Map<String, String> settings) {
+        return new StreamTuning(
+                Configuration.from(settings).edit().with("topic.prefix", "test").build(), true);
     }
 
     @ParameterizedTest

@@ -3,41 +3,29 @@ package io.outboxcdc.router.internal.connector.tuning;
 import io.debezium.pipeline.DataChangeEvent;
 import org.apache.kafka.connect.data.Field;
 import org.apache.kafka.connect.data.Struct;
-import org.apache.kafka.connect.source.SourceRecord;
 import org.jspecify.annotations.Nullable;
 
 import java.math.BigDecimal;
 import java.nio.ByteBuffer;
 import java.nio.charset.StandardCharsets;
-import java.util.function.LongUnaryOperator;
 
 /**
  * Counts an inserted row toward {@code max.queue.size.in.bytes} by the size of its columns, which is what a Kafka transaction has to
  * carry. Debezium walks the whole envelope and adds over 2 kB, so batches of small events end early. {@code max.queue.size}
  * and the {@link HeapShare} bound that overhead instead.
  */
-final class RowSizedEvent extends DataChangeEvent {
+final class RowSize {
 
     /** Room for a number, or for the framing of a text. */
     private static final int COLUMN_BYTES = 24;
 
-    private final LongUnaryOperator weight;
+    private RowSize() {}
 
-    RowSizedEvent(SourceRecord record, LongUnaryOperator weight) {
-        super(record);
-        this.weight = weight;
-    }
-
-    @Override
-    public long objectSize() {
-        return weight.applyAsLong(rowSize());
-    }
-
-    private long rowSize() {
-        if (!(getRecord().value() instanceof Struct change)
+    static long of(DataChangeEvent event) {
+        if (!(event.getRecord().value() instanceof Struct change)
                 || member(change, "before") != null
                 || !(member(change, "after") instanceof Struct row)) {
-            return super.objectSize();
+            return event.objectSize();
         }
         long size = 0;
         for (Field column : row.schema().fields()) {
@@ -52,7 +40,7 @@ final class RowSizedEvent extends DataChangeEvent {
                 size += bytes.length;
             } else if (value != null
                     && (value instanceof BigDecimal || !column.schema().type().isPrimitive())) {
-                return super.objectSize();
+                return event.objectSize();
             }
         }
         return size;

@@ -17,7 +17,7 @@ import java.util.stream.Stream;
 import static org.assertj.core.api.Assertions.assertThat;
 
 /** An underestimate would let a batch outgrow its Kafka transaction. */
-class RowSizedEventTest {
+class RowSizeTest {
 
     @Test
     void aRowCountsAsItsEncodedColumns() {
@@ -25,8 +25,8 @@ class RowSizedEventTest {
                         change(Schema.STRING_SCHEMA, "€".repeat(1000), "after"),
                         change(Schema.BYTES_SCHEMA, new byte[3000], "after"),
                         change(Schema.BYTES_SCHEMA, ByteBuffer.allocate(3000), "after")))
-                .allSatisfy(record -> assertThat(new RowSizedEvent(record, size -> size).objectSize())
-                        .isBetween(3000L, 3100L));
+                .allSatisfy(record ->
+                        assertThat(RowSize.of(new DataChangeEvent(record))).isBetween(3000L, 3100L));
     }
 
     @Test
@@ -37,7 +37,7 @@ class RowSizedEventTest {
                         change(Schema.STRING_SCHEMA, "updated", "before", "after"),
                         change(Schema.BYTES_SCHEMA, new byte[3000], "message"),
                         new SourceRecord(Map.of(), Map.of(), "tombstone", null, null)))
-                .allSatisfy(record -> assertThat(new RowSizedEvent(record, size -> size).objectSize())
+                .allSatisfy(record -> assertThat(RowSize.of(new DataChangeEvent(record)))
                         .isEqualTo(new DataChangeEvent(record).objectSize()));
     }
 
