@@ -6,6 +6,7 @@ import io.outboxcdc.it.fixture.TestHome;
 import io.outboxcdc.router.internal.upstream.ConnectField;
 import io.outboxcdc.router.internal.upstream.DebeziumField;
 import io.outboxcdc.router.internal.upstream.PrivateField;
+import io.outboxcdc.router.internal.upstream.PrivateMethods;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -60,6 +61,14 @@ class UpstreamFieldsIT {
         }
 
         assertThat(missing(fields, Releases.connect(version))).isEmpty();
+        try (URLClassLoader loader = loader(Releases.connect(version))) {
+            String runtime = "org.apache.kafka.connect.runtime.";
+            assertThat(PrivateMethods.commitTransaction(loader.loadClass(runtime + "ExactlyOnceWorkerSourceTask")))
+                    .isNotNull();
+            assertThat(loader.loadClass(runtime + "TransformationStage"))
+                    .isPublic()
+                    .hasPublicMethods("transformClass");
+        }
     }
 
     @ParameterizedTest

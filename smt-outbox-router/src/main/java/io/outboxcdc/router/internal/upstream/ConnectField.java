@@ -5,8 +5,7 @@ import java.util.List;
 /** The private fields of Kafka Connect. Every supported version has them. */
 public enum ConnectField implements PrivateField {
     // The path from a task's context to the worker's object for that task. Connect has no hook between writing an
-    // offset and
-    // committing it, and none for a blocked send.
+    // offset and committing it, and none for a blocked send.
     CONFIG_STATE("connect.runtime.WorkerSourceTaskContext", "configState"),
     CONFIG_TRANSFORMER("connect.storage.ClusterConfigState", "configTransformer"),
     WORKER("connect.runtime.WorkerConfigTransformer", "worker"),
@@ -27,7 +26,6 @@ public enum ConnectField implements PrivateField {
     PRODUCER_METADATA("clients.producer.KafkaProducer", "metadata"),
 
     // With exactly-once, the offset store writes through its own reference to that producer.
-    OFFSET_STORE("connect.runtime.AbstractWorkerSourceTask", "offsetStore"),
     CONNECTOR_STORE("connect.storage.ConnectorOffsetBackingStore", "connectorStore"),
     OFFSET_LOG("connect.storage.KafkaOffsetBackingStore", "offsetLog"),
     OFFSETS_PRODUCER("connect.util.KafkaBasedLog", "producer"),
@@ -35,20 +33,16 @@ public enum ConnectField implements PrivateField {
     // The acknowledgements of idle partitions are stored as an offset that no record carries.
     OFFSET_WRITER("connect.runtime.AbstractWorkerSourceTask", "offsetWriter"),
 
-    // A task that waits out an outage must commit its open transaction, and notice a stop.
+    // A task that waits out an outage must notice a stop.
     STOP_LATCH("connect.runtime.AbstractWorkerSourceTask", "stopRequestedLatch"),
-    TRANSACTION_OPEN("connect.runtime.ExactlyOnceWorkerSourceTask", "transactionOpen"),
-    TRANSACTION_BOUNDARIES("connect.runtime.ExactlyOnceWorkerSourceTask", "transactionBoundaryManager"),
 
-    // The monitor needs the worker's offset.flush.interval.ms to recognize a stall.
+    // The monitor needs the worker's offset.flush.interval.ms to recognize a stall. The worker has a getter from 4.1.
     WORKER_CONFIG("connect.runtime.AbstractWorkerSourceTask", "workerConfig"),
 
     // Transforms and converters run as one step, so that a rejected event can become a dead letter. From 4.1, each is
-    // wrapped
-    // in a Plugin.
+    // wrapped in a Plugin.
     TRANSFORMATION_CHAIN("connect.runtime.AbstractWorkerSourceTask", "transformationChain"),
     TRANSFORMATION_STAGES("connect.runtime.TransformationChain", "transformationStages"),
-    TRANSFORMATION("connect.runtime.TransformationStage", "transformation", "transformationPlugin"),
     KEY_CONVERTER("connect.runtime.AbstractWorkerSourceTask", "keyConverter", "keyConverterPlugin"),
     VALUE_CONVERTER("connect.runtime.AbstractWorkerSourceTask", "valueConverter", "valueConverterPlugin"),
     HEADER_CONVERTER("connect.runtime.AbstractWorkerSourceTask", "headerConverter", "headerConverterPlugin"),
@@ -57,7 +51,8 @@ public enum ConnectField implements PrivateField {
     // The binlog guard reads the stored offset, because Debezium drops the guard's labels when it loads one.
     TASK_CONTEXT("connect.source.SourceTask", "context"),
 
-    // In Debezium's engine, the JDBC offset store answers from a cache that can be stale.
+    // The path to a task's offset store. In Debezium's engine, the JDBC offset store answers from a cache that can be
+    // stale.
     BACKING_STORE("connect.storage.OffsetStorageReaderImpl", "backingStore");
 
     private final String owner;

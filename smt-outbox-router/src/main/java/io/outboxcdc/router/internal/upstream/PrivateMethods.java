@@ -19,9 +19,9 @@ public final class PrivateMethods {
 
     private PrivateMethods() {}
 
-    /** Commits an exactly-once task's open transaction, as Connect does before a pause. Its class is private. */
-    public static Method commitTransaction(Object boundaries) throws NoSuchMethodException {
-        Method commit = boundaries.getClass().getMethod("maybeCommitFinalTransaction");
+    /** Commits an exactly-once task's open transaction, as Connect does before a pause. */
+    public static Method commitTransaction(Class<?> workerTask) throws NoSuchMethodException {
+        Method commit = workerTask.getDeclaredMethod("commitTransaction");
         commit.setAccessible(true);
         return commit;
     }

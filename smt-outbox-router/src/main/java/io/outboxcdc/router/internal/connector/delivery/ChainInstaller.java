@@ -76,8 +76,7 @@ final class ChainInstaller {
             DisabledSafeguards disabled,
             BiFunction<List<Stage>, Converters, GuardedChain> chains)
             throws ReflectiveOperationException {
-        Object connectChain = ConnectField.TRANSFORMATION_CHAIN.of(worker.workerTask());
-        List<?> all = (List<?>) ConnectField.TRANSFORMATION_STAGES.of(connectChain);
+        List<Object> all = stagesOf(worker);
         String[] aliases = transforms.split(",", -1);
         List<Object> kept = new ArrayList<>();
         List<Stage> stages = new ArrayList<>();
@@ -115,26 +114,32 @@ final class ChainInstaller {
         key.passBytes(Converter.class);
         value.passBytes(Converter.class);
         header.passBytes(HeaderConverter.class);
-        ConnectField.TRANSFORMATION_STAGES.set(connectChain, kept);
+        all.clear();
+        all.addAll(kept);
         return Optional.of(chain);
     }
 
     /** Tests each record after the last transform, and so before Connect would create its topic. Needs one transform. */
     static void addFilter(WorkerTaskAccess worker, Predicate<SourceRecord> filter) throws ReflectiveOperationException {
-        Object connectChain = ConnectField.TRANSFORMATION_CHAIN.of(worker.workerTask());
-        List<Object> stages = new ArrayList<>((List<?>) ConnectField.TRANSFORMATION_STAGES.of(connectChain));
+        List<Object> stages = stagesOf(worker);
         if (stages.isEmpty()) {
             return;
         }
         Call test = record -> filter.test((SourceRecord) record) ? record : null;
         stages.add(PrivateMethods.newStage(
                 stages.get(0).getClass(), delegate(Transformation.class, filter, "apply", test), worker.worker()));
-        ConnectField.TRANSFORMATION_STAGES.set(connectChain, stages);
+    }
+
+    /** Connect's own list, which only the task's thread uses. */
+    @SuppressWarnings("unchecked") // the plugin is not compiled against the stages' class
+    private static List<Object> stagesOf(WorkerTaskAccess worker) throws ReflectiveOperationException {
+        return (List<Object>)
+                ConnectField.TRANSFORMATION_STAGES.of(ConnectField.TRANSFORMATION_CHAIN.of(worker.workerTask()));
     }
 
     private static Stage stage(Object stage, String name, DisabledSafeguards disabled)
             throws ReflectiveOperationException {
-        Class<?> type = Slot.of(stage, ConnectField.TRANSFORMATION).plugin.getClass();
+        Class<?> type = (Class<?>) PrivateMethods.call(stage, "transformClass");
         Method apply = stage.getClass().getMethod("apply", ConnectRecord.class);
         // A router from another copy of the plugin cannot see this chain.
         boolean router =

@@ -104,7 +104,7 @@ public final class DeliveryGuard {
     private Optional<OutageWait> installOutageWait(WorkerTaskAccess worker) {
         OutageWait wait = null;
         try {
-            wait = worker.outageWait(isTransactional());
+            wait = isTransactional() ? worker.committingOutageWait(watch.producer::inTransaction) : worker.outageWait();
         } catch (ReflectiveOperationException | RuntimeException e) {
             failOrDisable(Safeguard.OUTAGE_WAIT, e);
         }

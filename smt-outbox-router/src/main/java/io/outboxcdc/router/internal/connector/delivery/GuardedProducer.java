@@ -60,6 +60,7 @@ final class GuardedProducer {
     private final Optional<LossDetector> losses;
     private final Optional<TransactionAcks> acks;
     private final AtomicLong sends = new AtomicLong();
+    private volatile boolean inTransaction;
 
     /** {@code offsetsTopic} is present only with exactly-once, where this producer writes records and offsets in transactions. */
     GuardedProducer(
@@ -111,6 +112,10 @@ final class GuardedProducer {
         turns.awaitMarkers();
     }
 
+    boolean inTransaction() {
+        return inTransaction;
+    }
+
     PendingWrites pending() {
         return pending;
     }
@@ -137,6 +142,9 @@ final class GuardedProducer {
         String name = method.getName();
         if (name.equals("send") && arguments.length == 2) {
             return send((ProducerRecord<byte[], byte[]>) arguments[0], (Callback) arguments[1]);
+        }
+        if (name.equals("beginTransaction") || name.equals("commitTransaction") || name.equals("abortTransaction")) {
+            inTransaction = name.equals("beginTransaction");
         }
         if (name.equals("abortTransaction")) {
             acks.ifPresent(TransactionAcks::abort);

@@ -33,7 +33,7 @@ public final class StockTopics implements AutoCloseable {
 
     static void register(WorkerTaskAccess worker, Map<String, String> settings) throws ReflectiveOperationException {
         // The wait commits no open transaction, because only the whole guard makes that safe.
-        Task task = new Task(settings, worker.producerConfig(), worker.mayCreateTopics(), worker.outageWait(false));
+        Task task = new Task(settings, worker.producerConfig(), worker.mayCreateTopics(), worker.outageWait());
         TASKS.put("task-thread-" + settings.get("name") + "-0", task);
     }
 

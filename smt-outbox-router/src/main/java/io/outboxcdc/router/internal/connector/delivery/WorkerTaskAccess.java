@@ -16,9 +16,10 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.concurrent.CountDownLatch;
 import java.util.concurrent.TimeUnit;
+import java.util.function.BooleanSupplier;
 
 /** Reaches the producer and the transactions of the worker's object for this task. */
-record WorkerTaskAccess(Object worker, Object workerTask) {
+record WorkerTaskAccess(Object worker, Object workerTask, SourceTaskContext context) {
 
     private static final String FLUSH_INTERVAL = "offset.flush.interval.ms";
 
@@ -27,7 +28,7 @@ record WorkerTaskAccess(Object worker, Object workerTask) {
                 ConnectField.WORKER.of(ConnectField.CONFIG_TRANSFORMER.of(ConnectField.CONFIG_STATE.of(context)));
         for (Object workerTask : ((Map<?, ?>) ConnectField.TASKS.of(worker)).values()) {
             if (task.equals(ConnectField.TASK.of(workerTask))) {
-                return new WorkerTaskAccess(worker, workerTask);
+                return new WorkerTaskAccess(worker, workerTask, context);
             }
         }
         throw new IllegalStateException("the worker no longer runs this task");
@@ -42,7 +43,7 @@ record WorkerTaskAccess(Object worker, Object workerTask) {
         // Replace the offset store's producer too. Connect reports a failed offset write in preference to the failed
         // commit, so that error must also name the cause.
         if (transactionalOffsetsTopic().isPresent()) {
-            Object store = ((Optional<?>) ConnectField.CONNECTOR_STORE.of(ConnectField.OFFSET_STORE.of(workerTask)))
+            Object store = ((Optional<?>) ConnectField.CONNECTOR_STORE.of(offsetStore()))
                     .orElseThrow(IllegalStateException::new);
             Object log = ConnectField.OFFSET_LOG.of(store);
             Field offsetsProducer = ConnectField.OFFSETS_PRODUCER.in(log.getClass());
@@ -53,38 +54,42 @@ record WorkerTaskAccess(Object worker, Object workerTask) {
         }
     }
 
-    /**
-     * Creates the wait for an outage. It resolves Connect's private members now, so that a missing one is noticed at startup. The
-     * wait first commits the records that were sent, as Connect does for a paused task: their transaction would otherwise time
-     * out and fail the task.
-     */
-    OutageWait outageWait(boolean transactional) throws ReflectiveOperationException {
+    /** Creates the wait for an outage. It resolves Connect's private members now, so that a missing one is noticed at startup. */
+    OutageWait outageWait() throws ReflectiveOperationException {
         CountDownLatch stopRequested = (CountDownLatch) ConnectField.STOP_LATCH.of(workerTask);
-        OutageWait sleep = delay -> !stopRequested.await(delay.toMillis(), TimeUnit.MILLISECONDS);
-        if (!transactional) {
-            return sleep;
-        }
-        Field open = ConnectField.TRANSACTION_OPEN.in(workerTask.getClass());
-        if (open.getType() != boolean.class) {
-            throw new NoSuchFieldException("boolean transactionOpen");
-        }
-        Object boundaries = ConnectField.TRANSACTION_BOUNDARIES.of(workerTask);
-        Method commit = PrivateMethods.commitTransaction(boundaries);
+        return delay -> !stopRequested.await(delay.toMillis(), TimeUnit.MILLISECONDS);
+    }
+
+    /**
+     * The same for a task with transactions. The wait first commits the records that were sent, as Connect does for a paused task:
+     * their transaction would otherwise time out and fail the task.
+     */
+    OutageWait committingOutageWait(BooleanSupplier inTransaction) throws ReflectiveOperationException {
+        OutageWait sleep = outageWait();
+        Method commit = PrivateMethods.commitTransaction(workerTask.getClass());
         return delay -> {
-            if (open.getBoolean(workerTask)) {
-                commit.invoke(boundaries);
+            if (inTransaction.getAsBoolean()) {
+                commit.invoke(workerTask);
             }
             return sleep.pause(delay);
         };
     }
 
+    private AbstractConfig workerConfig() throws ReflectiveOperationException {
+        return (AbstractConfig) ConnectField.WORKER_CONFIG.of(workerTask);
+    }
+
+    private Object offsetStore() throws ReflectiveOperationException {
+        return ConnectField.BACKING_STORE.of(context.offsetStorageReader());
+    }
+
     long offsetFlushIntervalMillis() throws ReflectiveOperationException {
-        return ((AbstractConfig) ConnectField.WORKER_CONFIG.of(workerTask)).getLong(FLUSH_INTERVAL);
+        return workerConfig().getLong(FLUSH_INTERVAL);
     }
 
     /** Empty with transactions, which store their own offsets, and if the user has chosen the worker's interval. */
     Optional<EarlyOffsets> earlyOffsets() throws ReflectiveOperationException {
-        AbstractConfig config = (AbstractConfig) ConnectField.WORKER_CONFIG.of(workerTask);
+        AbstractConfig config = workerConfig();
         if (transactionalOffsetsTopic().isPresent() || config.originals().containsKey(FLUSH_INTERVAL)) {
             return Optional.empty();
         }
@@ -93,7 +98,7 @@ record WorkerTaskAccess(Object worker, Object workerTask) {
 
     /** The worker's {@code topic.creation.enable}. */
     boolean mayCreateTopics() throws ReflectiveOperationException {
-        return (Boolean) PrivateMethods.call(ConnectField.WORKER_CONFIG.of(workerTask), "topicCreationEnable");
+        return (Boolean) PrivateMethods.call(workerConfig(), "topicCreationEnable");
     }
 
     AbstractConfig producerConfig() throws ReflectiveOperationException {
@@ -112,7 +117,6 @@ record WorkerTaskAccess(Object worker, Object workerTask) {
     Optional<String> transactionalOffsetsTopic() throws ReflectiveOperationException {
         return producerConfig().getString(ProducerConfig.TRANSACTIONAL_ID_CONFIG) == null
                 ? Optional.empty()
-                : Optional.of(
-                        (String) PrivateMethods.call(ConnectField.OFFSET_STORE.of(workerTask), "primaryOffsetsTopic"));
+                : Optional.of((String) PrivateMethods.call(offsetStore(), "primaryOffsetsTopic"));
     }
 }

@@ -141,6 +141,20 @@ class GuardedProducerTest {
         assertThat(earlier).isDone();
     }
 
+    @Test
+    void aTransactionIsOpenFromItsBeginUntilItsCommitOrAbort() {
+        producer.initTransactions();
+        assertThat(guarded.inTransaction()).isFalse();
+
+        for (Runnable end : List.<Runnable>of(producer::commitTransaction, producer::abortTransaction)) {
+            producer.beginTransaction();
+            producer.flush();
+            assertThat(guarded.inTransaction()).isTrue();
+            end.run();
+            assertThat(guarded.inTransaction()).isFalse();
+        }
+    }
+
     private static void answerOnAnotherThread(Runnable answer) {
         CompletableFuture.runAsync(answer, task -> new Thread(task).start()).join();
     }
