@@ -6,10 +6,12 @@ import io.outboxcdc.router.OutboxRouter;
 import io.outboxcdc.router.internal.connector.task.StockTaskLink;
 import io.outboxcdc.router.internal.link.TaskThread;
 import io.outboxcdc.router.internal.smt.model.BoundedCache;
+import io.outboxcdc.router.internal.upstream.PrivateField;
 import org.apache.kafka.clients.admin.Admin;
 import org.apache.kafka.clients.producer.Producer;
 import org.junit.jupiter.api.Test;
 
+import java.lang.reflect.Field;
 import java.nio.file.Path;
 import java.util.Map;
 
@@ -121,6 +123,15 @@ class PluginLayersTest {
                 .should()
                 .callMethodWhere(target(nameMatching("setAccessible|trySetAccessible|privateLookupIn")))
                 .because("UpstreamFieldsIT checks only the fields in ConnectField and DebeziumField")
+                .check(PLUGIN);
+        noClasses()
+                .that(not(belongToAnyOf(PrivateField.class)))
+                .and()
+                .doNotHaveSimpleName("BatchSizeField")
+                .should()
+                .callMethodWhere(
+                        target(owner(assignableTo(Field.class))).and(target(nameMatching("set(?!Accessible).*"))))
+                .because("UpstreamFieldsIT counts only the writes that PrivateField.set allows")
                 .check(PLUGIN);
     }
 }

@@ -12,6 +12,8 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.MethodSource;
 
+import java.lang.reflect.Field;
+import java.lang.reflect.Modifier;
 import java.net.URL;
 import java.net.URLClassLoader;
 import java.nio.file.Files;
@@ -29,24 +31,58 @@ import static org.assertj.core.api.Assertions.assertThat;
 @RequiresProgram("mvn")
 class UpstreamFieldsIT {
 
+    private static final Path RUNTIME = TestHome.path().resolve("demo/local-stack/target/runtime");
+    private static final List<PrivateField> ALL = Stream.<PrivateField>concat(
+                    Stream.of(ConnectField.values()), Stream.of(DebeziumField.values()))
+            .toList();
+
     @Test
     @Tag("ci")
-    void thePluginUsesAtMost52Fields() {
+    void thePluginUsesAtMost40Fields() {
         // QueueOwner reads one more, which exists only in a running task. MySqlGapsIT covers it.
-        assertThat(ConnectField.values().length + DebeziumField.values().length + 1)
-                .isLessThanOrEqualTo(52);
+        assertThat(ALL.size() + 1).isLessThanOrEqualTo(40);
+    }
+
+    @Test
+    @Tag("ci")
+    void thePluginWritesAtMostSevenFinalFields() throws Exception {
+        List<PrivateField> written = new ArrayList<>();
+        try (URLClassLoader loader = loader(
+                RUNTIME.resolve("plugins").toString(),
+                RUNTIME.resolve("connect").toString())) {
+            for (PrivateField field : ALL) {
+                if (field.isWritten()) {
+                    Field declared = field.in(Class.forName(field.owner(), false, loader));
+                    // The plugin changes the instance in a Plugin, instead of the field that holds the Plugin.
+                    boolean wrapped = declared.getType().getName().equals(ConnectField.PLUGIN_INSTANCE.owner());
+                    if (Modifier.isFinal(declared.getModifiers()) && !wrapped) {
+                        written.add(field);
+                    }
+                }
+            }
+        }
+
+        assertThat(written).contains(ConnectField.PRODUCER).hasSizeLessThanOrEqualTo(7);
+    }
+
+    @Test
+    @Tag("ci")
+    void theManualGivesAReasonForEachField() throws Exception {
+        String page = Files.readString(TestHome.path().resolve("docs/internals/inside-the-worker.md"));
+
+        assertThat(ALL).allSatisfy(field -> assertThat(page).contains("`" + field + "`"));
+        assertThat(page).contains((ALL.size() + 1) + " private fields");
     }
 
     @Test
     @Tag("ci")
     void theShippedVersionsHaveEveryField() throws Exception {
-        Path runtime = TestHome.path().resolve("demo/local-stack/target/runtime");
-        String connect = runtime.resolve("connect").toString();
+        String connect = RUNTIME.resolve("connect").toString();
 
         assertThat(missing(EnumSet.allOf(ConnectField.class), connect)).isEmpty();
         assertThat(missing(
                         EnumSet.allOf(DebeziumField.class),
-                        runtime.resolve("plugins").toString(),
+                        RUNTIME.resolve("plugins").toString(),
                         connect,
                         mariaDb()))
                 .isEmpty();

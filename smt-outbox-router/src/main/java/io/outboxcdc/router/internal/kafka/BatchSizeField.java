@@ -1,7 +1,6 @@
 package io.outboxcdc.router.internal.kafka;
 
 import io.outboxcdc.router.internal.upstream.ConnectField;
-import io.outboxcdc.router.internal.upstream.PrivateField;
 import org.apache.kafka.clients.producer.Producer;
 import org.apache.kafka.common.config.AbstractConfig;
 import org.slf4j.Logger;
@@ -33,7 +32,7 @@ final class BatchSizeField {
         this.accumulator = accumulator;
         batchSize = ConnectField.BATCH_SIZE.in(accumulator.getClass());
         configured = batchSize.getInt(accumulator);
-        PrivateField.write(batchSize, accumulator, configured);
+        ConnectField.BATCH_SIZE.set(accumulator, configured);
         config = (AbstractConfig) ConnectField.PRODUCER_CONFIG.of(producer);
         freeBuffer = ProducerMetrics.reader(producer, "buffer-available-bytes");
     }

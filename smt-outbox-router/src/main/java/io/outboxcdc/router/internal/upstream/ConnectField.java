@@ -74,4 +74,13 @@ public enum ConnectField implements PrivateField {
     public List<String> names() {
         return names;
     }
+
+    @Override
+    public boolean isWritten() {
+        return switch (this) {
+            case PRODUCER, OFFSETS_PRODUCER, BATCH_SIZE, SEND_BUFFER -> true;
+            case KEY_CONVERTER, VALUE_CONVERTER, HEADER_CONVERTER, PLUGIN_INSTANCE -> true;
+            default -> false;
+        };
+    }
 }

@@ -48,6 +48,11 @@ public enum DebeziumField implements PrivateField {
         return names;
     }
 
+    @Override
+    public boolean isWritten() {
+        return this == QUEUE_PROVIDER || this == STREAMING_METADATA || this == EVENT_METADATA;
+    }
+
     /** Whether the installed version has the field. */
     public boolean exists() {
         try {

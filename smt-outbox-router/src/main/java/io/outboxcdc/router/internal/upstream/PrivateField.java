@@ -12,6 +12,9 @@ public sealed interface PrivateField permits ConnectField, DebeziumField {
     /** The field's name, or its names in different versions. */
     List<String> names();
 
+    /** Whether the plugin changes the field. */
+    boolean isWritten();
+
     default Field in(Class<?> owner) throws NoSuchFieldException {
         for (Class<?> type = owner; type != null; type = type.getSuperclass()) {
             for (Field field : type.getDeclaredFields()) {
@@ -33,12 +36,12 @@ public sealed interface PrivateField permits ConnectField, DebeziumField {
         return value;
     }
 
-    default void set(Object owner, Object value) throws ReflectiveOperationException {
-        write(in(owner.getClass()), owner, value);
-    }
-
     /** Most of the fields are final, and a JVM may refuse to write those (JEP 500). */
-    static void write(Field field, Object owner, Object value) throws ReflectiveOperationException {
+    default void set(Object owner, Object value) throws ReflectiveOperationException {
+        if (!isWritten()) {
+            throw new IllegalArgumentException(this + " is not declared as written");
+        }
+        Field field = in(owner.getClass());
         try {
             field.set(owner, value);
         } catch (IllegalAccessException e) {

@@ -15,4 +15,9 @@ class PrivateFieldTest {
                 .isInstanceOf(ReflectiveOperationException.class)
                 .hasMessageContainingAll("producer", "--enable-final-field-mutation=ALL-UNNAMED");
     }
+
+    @Test
+    void aWriteThatTheCountWouldMissIsRefused() {
+        assertThatThrownBy(() -> ConnectField.TASK.set(new Object(), "other")).hasMessageContaining("not declared");
+    }
 }

@@ -2,7 +2,6 @@ package io.outboxcdc.router.internal.connector.delivery;
 
 import io.outboxcdc.router.internal.connector.output.OutageWait;
 import io.outboxcdc.router.internal.upstream.ConnectField;
-import io.outboxcdc.router.internal.upstream.PrivateField;
 import io.outboxcdc.router.internal.upstream.PrivateMethods;
 import org.apache.kafka.clients.producer.Producer;
 import org.apache.kafka.clients.producer.ProducerConfig;
@@ -10,7 +9,6 @@ import org.apache.kafka.common.config.AbstractConfig;
 import org.apache.kafka.connect.source.SourceTask;
 import org.apache.kafka.connect.source.SourceTaskContext;
 
-import java.lang.reflect.Field;
 import java.lang.reflect.Method;
 import java.util.Map;
 import java.util.Optional;
@@ -46,9 +44,10 @@ record WorkerTaskAccess(Object worker, Object workerTask, SourceTaskContext cont
             Object store = ((Optional<?>) ConnectField.CONNECTOR_STORE.of(offsetStore()))
                     .orElseThrow(IllegalStateException::new);
             Object log = ConnectField.OFFSET_LOG.of(store);
-            Field offsetsProducer = ConnectField.OFFSETS_PRODUCER.in(log.getClass());
+            // Read it first, so that a missing field leaves both producers unchanged.
+            ConnectField.OFFSETS_PRODUCER.of(log);
             ConnectField.PRODUCER.set(workerTask, producer);
-            PrivateField.write(offsetsProducer, log, Optional.of(producer));
+            ConnectField.OFFSETS_PRODUCER.set(log, Optional.of(producer));
         } else {
             ConnectField.PRODUCER.set(workerTask, producer);
         }
