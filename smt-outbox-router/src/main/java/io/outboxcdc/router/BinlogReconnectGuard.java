@@ -10,6 +10,7 @@ import io.debezium.spi.converter.CustomConverter;
 import io.debezium.spi.converter.RelationalColumn;
 import io.debezium.spi.schema.DataCollectionId;
 import io.outboxcdc.router.internal.binlog.BinlogGuard;
+import io.outboxcdc.router.internal.connector.ConnectorSettings;
 import io.outboxcdc.router.internal.connector.delivery.OrderGuard;
 import io.outboxcdc.router.internal.upstream.DebeziumField;
 import org.apache.kafka.connect.data.SchemaBuilder;
@@ -53,7 +54,7 @@ public final class BinlogReconnectGuard
                 BinlogGuard.install(dispatcher, coordinator, config);
                 OrderGuard.require(
                         () -> DebeziumField.QUEUE.of(dispatcher),
-                        config.getConfig().asMap());
+                        ConnectorSettings.of(config.getConfig().asMap()));
             } catch (SQLException e) {
                 // Debezium retries if the cause is an SQLException.
                 throw new ConnectException("BinlogReconnectGuard cannot query the server.", e);

@@ -15,6 +15,7 @@ import io.debezium.pipeline.spi.Offsets;
 import io.debezium.schema.DatabaseSchema;
 import io.debezium.service.spi.ServiceRegistry;
 import io.debezium.spi.snapshot.Snapshotter;
+import io.outboxcdc.router.internal.connector.ConnectorSettings;
 import io.outboxcdc.router.internal.connector.continuity.ContinuityGuard;
 import io.outboxcdc.router.internal.connector.continuity.SlotAttachment;
 import io.outboxcdc.router.internal.connector.delivery.ChangedPlugin;
@@ -72,18 +73,19 @@ public final class OutboxConnectorTask extends PostgresConnectorTask {
     @Override
     public ChangeEventSourceCoordinator<PostgresPartition, PostgresOffsetContext> start(Configuration stored) {
         Configuration config = continuity.effective(TaskExtensions.addTo(stored));
+        ConnectorSettings settings = ConnectorSettings.of(config.asMap());
         if (delivery.isEmpty()) {
-            TaskDelivery installed = new TaskDelivery(this, context, config.asMap(), smtLink, disabled);
+            TaskDelivery installed = new TaskDelivery(this, context, settings, smtLink, disabled);
             continuity.deliverTo(
                     installed.guard().flatMap(DeliveryGuard::losses), installed.acksEntry(), installed.isExactlyOnce());
             delivery = Optional.of(installed);
         }
         // Connect shows an SMT only its own options, so it looks these up in a static map.
-        StockTaskLink.registerSignalTables(config.asMap());
+        StockTaskLink.registerSignalTables(settings.all());
         // Debezium can retry a failed start without a stop.
         stream.ifPresent(TaskStream::close);
         stream = Optional.of(new TaskStream(config, delivery.get(), continuity, disabled));
-        errors.limitWaits(GuardOption.waitLimit(config.asMap()));
+        errors.limitWaits(GuardOption.waitLimit(settings));
         errors.connecting();
         ChangeEventSourceCoordinator<PostgresPartition, PostgresOffsetContext> started;
         try {
@@ -91,7 +93,7 @@ public final class OutboxConnectorTask extends PostgresConnectorTask {
             started = super.start(stream.get().tuning().debeziumSettings());
         } catch (RuntimeException e) {
             throw errors.classify(
-                    StreamErrors.retriableIfDisconnected(LoginErrors.explain(e, config.asMap()), hasConnected));
+                    StreamErrors.retriableIfDisconnected(LoginErrors.explain(e, settings.all()), hasConnected));
         } catch (ServiceConfigurationError e) {
             throw ChangedPlugin.failure(e).orElseThrow(() -> e);
         }

@@ -94,7 +94,7 @@ public final class ContinuityGuard {
                 loss -> StartCheck.failure(settings, Continuity.lostByKafka(TaskReason.KAFKA_LOST, loss))));
         StartCheck check;
         try {
-            check = StartCheck.run(settings, new CaptureSettings(config), storedOffset, extent, snapshotter, detector);
+            check = StartCheck.run(settings, storedOffset, extent, snapshotter, detector);
         } catch (SQLException e) {
             throw unchecked(e);
         }
@@ -131,7 +131,7 @@ public final class ContinuityGuard {
                 Optional.ofNullable(config.getString("topic.heartbeat.name"))
                         .filter(name -> !name.isBlank())
                         .orElse(config.getString("topic.heartbeat.prefix", "__debezium-heartbeat") + "."));
-        TransactionSampler sampler = new TransactionSampler(settings, config.asMap(), check);
+        TransactionSampler sampler = new TransactionSampler(settings, check);
         stream = Optional.of(
                 new CheckedStream(settings, check, receipts, labels, position, new QuietOffsets(resumed), sampler));
         boolean unfinished = new ConnectorOffset(stored).isOfUnfinishedSnapshot() && !snapshotTaken();

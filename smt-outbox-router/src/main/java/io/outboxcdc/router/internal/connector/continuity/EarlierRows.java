@@ -24,7 +24,7 @@ import java.util.regex.Pattern;
  * @param captured the tables whose changes the connector will receive
  * @param snapshot whether Debezium will read their rows
  */
-record EarlierRows(StreamSettings settings, CaptureSettings capture, List<TableId> captured, boolean snapshot) {
+record EarlierRows(StreamSettings settings, List<TableId> captured, boolean snapshot) {
 
     /** A table without the payload column is no outbox: a predicate keeps it from the router, or it takes Debezium's signals. */
     private static final String TABLE = """
@@ -69,7 +69,7 @@ record EarlierRows(StreamSettings settings, CaptureSettings capture, List<TableI
             // registry.
             boolean installed = OutboxStore.search(session.jdbc(), SupportingTable.SLOT).stream()
                     .anyMatch(slots -> slots.ownedLikeOutbox() && settings.includesOutboxOf(slots));
-            if (capture.statesDeliveryBefore(position) || (installed && !capture.namesOutbox())) {
+            if (settings.statesDeliveryBefore(position) || (installed && !settings.namesOutbox())) {
                 return;
             }
             for (Outbox outbox : outboxes(session)) {
@@ -106,7 +106,7 @@ record EarlierRows(StreamSettings settings, CaptureSettings capture, List<TableI
 
     /** Throws if a snapshot that the user has not asked for would publish rows, which it reads in any order. */
     void requireChosenSnapshot(Session session) throws SQLException {
-        if (capture.namesSnapshotMode()) {
+        if (settings.namesSnapshotMode()) {
             return;
         }
         for (Outbox outbox : outboxes(session)) {
@@ -129,7 +129,7 @@ record EarlierRows(StreamSettings settings, CaptureSettings capture, List<TableI
 
     private List<Outbox> outboxes(Session session) throws SQLException {
         List<Outbox> outboxes = new ArrayList<>();
-        for (Configuration router : capture.routers()) {
+        for (Configuration router : settings.eventRouters()) {
             String payload =
                     router.getString(RouterOption.PAYLOAD.key, "payload").strip();
             boolean publishesRows = snapshot
@@ -190,7 +190,7 @@ record EarlierRows(StreamSettings settings, CaptureSettings capture, List<TableI
                 ("Slot %s does not exist, and a new one would skip %s. %s If they were delivered, create the slot after its"
                                 + " publication, and set %s to the result: SELECT lsn FROM pg_create_logical_replication_slot('%1$s', '%s')")
                         .formatted(
-                                settings.slot(), skipped, publish, RecoveryOption.ROWS_DELIVERED, capture.plugin())));
+                                settings.slot(), skipped, publish, RecoveryOption.ROWS_DELIVERED, settings.plugin())));
     }
 
     private List<TableId> routedBy(Configuration router) {

@@ -12,7 +12,7 @@ import java.util.Optional;
  * Checks a start after a change of {@code slot.name}. Only the former slot, which the stored offset is from, can show whether events
  * lie between that offset and the configured slot. Only the task's thread calls it, and it confirms nothing.
  */
-record FormerSlotCheck(String former, StreamSettings settings, CaptureSettings capture, RegistryTables registry) {
+record FormerSlotCheck(String former, StreamSettings settings, RegistryTables registry) {
 
     /**
      * PostgreSQL decodes each row with the publication as it was when the row was written, so one that has changed since the slot's
@@ -60,7 +60,7 @@ record FormerSlotCheck(String former, StreamSettings settings, CaptureSettings c
     private boolean hasEvent(long from, long to) throws SQLException {
         try (Session session = Session.replication(settings)) {
             new ServerReader(session).releasedSlot(former);
-            return probe(session).hasChange(from, to, capture.mayWantMessages());
+            return probe(session).hasChange(from, to, settings.mayWantMessages());
         }
     }
 

@@ -15,7 +15,7 @@ import java.util.Optional;
  * deploy}. It refuses only what is certain to fail or to skip events. The tools of every release treat a {@link ConfigException} as
  * permanent. A slot is <em>installed</em> if an outbox's registry table lists it. Only the task's thread calls this, and it only queries.
  */
-record InstallationCheck(Session session, StreamSettings settings, CaptureSettings capture, RegistryTables registry) {
+record InstallationCheck(Session session, StreamSettings settings, RegistryTables registry) {
 
     static final String MOVE_PAGE = "docs/how-to/maintain.md#move-to-a-new-slot";
 
@@ -40,9 +40,9 @@ record InstallationCheck(Session session, StreamSettings settings, CaptureSettin
     /** For a usable slot, before anything reads it. */
     void beforeReading(Optional<SlotRow> registration) throws SQLException {
         for (String plugin : session.list(PLUGIN, row -> row.getString(1), settings.slot())) {
-            if (!plugin.equals(capture.plugin())) {
+            if (!plugin.equals(settings.plugin())) {
                 throw new ConfigException("plugin.name is %s, but slot %s uses %s. Set plugin.name to %3$s."
-                        .formatted(capture.plugin(), settings.slot(), plugin));
+                        .formatted(settings.plugin(), settings.slot(), plugin));
             }
         }
         if (registration.isEmpty() || !settings.pgoutput()) {
@@ -57,10 +57,10 @@ record InstallationCheck(Session session, StreamSettings settings, CaptureSettin
         for (Registry outbox : registry.outboxes()) {
             boolean excludesOwnOutbox = !passesFilters(outbox.table()) && listsConfiguredSlot(outbox);
             // That can be intended, if the connector captures other tables or logical messages.
-            if (excludesOwnOutbox && !capture.mayWantMessages() && captured().isEmpty()) {
+            if (excludesOwnOutbox && !settings.mayWantMessages() && captured().isEmpty()) {
                 throw new ConfigException(
                         "With %s, the connector captures no table, and would skip the events of slot %s. Include the installed outbox, %s."
-                                .formatted(capture.filters(), settings.slot(), outbox.table()));
+                                .formatted(settings.filters(), settings.slot(), outbox.table()));
             }
         }
     }
@@ -79,7 +79,7 @@ record InstallationCheck(Session session, StreamSettings settings, CaptureSettin
         // Any other publication may be the operator's choice, unless it offers the connector nothing.
         List<TableId> outboxes =
                 registry.outboxes().stream().map(Registry::table).toList();
-        return !capture.mayWantMessages()
+        return !settings.mayWantMessages()
                 && published().stream().noneMatch(table -> outboxes.contains(table) || passesFilters(table));
     }
 
@@ -119,7 +119,7 @@ record InstallationCheck(Session session, StreamSettings settings, CaptureSettin
                 ("slot.name is %s, which does not exist and would skip the undelivered events of %s. Set slot.name to the installed"
                                 + " slot %s, or see %s. For a second connector, create its slot first:"
                                 + " SELECT pg_create_logical_replication_slot('%1$s', '%s')")
-                        .formatted(settings.slot(), outbox, installed, MOVE_PAGE, capture.plugin()));
+                        .formatted(settings.slot(), outbox, installed, MOVE_PAGE, settings.plugin()));
     }
 
     private boolean wasLastReadByThisConnector(String slot, String kafkaCluster) throws SQLException {
@@ -145,7 +145,7 @@ record InstallationCheck(Session session, StreamSettings settings, CaptureSettin
 
     /** Without an include list, the connector may be meant for other tables, whatever Debezium would publish. */
     private boolean isOrWillBePublished(TableId outbox) throws SQLException {
-        return published().contains(outbox) || (capture.hasIncludeList() && debeziumWillPublish());
+        return published().contains(outbox) || (settings.hasIncludeList() && debeziumWillPublish());
     }
 
     /** The tables whose changes the connector receives. */
@@ -156,7 +156,7 @@ record InstallationCheck(Session session, StreamSettings settings, CaptureSettin
 
     /** Whether {@code publication.autocreate.mode} makes Debezium publish every table that passes the filters. */
     private boolean debeziumWillPublish() throws SQLException {
-        return capture.autoPublishes(publicationExists());
+        return settings.autoPublishes(publicationExists());
     }
 
     private boolean publicationExists() throws SQLException {

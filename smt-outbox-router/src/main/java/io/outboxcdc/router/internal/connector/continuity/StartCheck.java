@@ -36,7 +36,6 @@ record StartCheck(
     /** Compares the stored offset with the slot and with Kafka. Throws if the task must wait or fail. */
     static StartCheck run(
             StreamSettings settings,
-            CaptureSettings capture,
             Supplier<Map<String, ?>> offset,
             DeliveredExtent extent,
             Snapshotter snapshotter,
@@ -47,7 +46,7 @@ record StartCheck(
         try (Session session = Session.replication(settings)) {
             RegistryTables registry = RegistryTables.find(session, settings);
             ServerSnapshot server = new ServerReader(session).read(settings.slot(), registry);
-            InstallationCheck installation = new InstallationCheck(session, settings, capture, registry);
+            InstallationCheck installation = new InstallationCheck(session, settings, registry);
             if (server.slot().filter(slot -> !slot.lost()).isPresent()) {
                 installation.beforeReading(server.registration());
             }
@@ -82,24 +81,24 @@ record StartCheck(
             StartDecision start = cutover.isPresent()
                     ? new StartDecision(continuity, cutover.get())
                     : StartDecision.of(continuity)
-                            .orByFormerSlot(former.map(name -> new FormerSlotCheck(name, settings, capture, registry)))
+                            .orByFormerSlot(former.map(name -> new FormerSlotCheck(name, settings, registry)))
                             .orWithoutOffset(() -> snapshotter.shouldSnapshotOnDataError() || settings.trustsSlot());
             boolean snapshot = snapshotter.shouldSnapshotData(false, false);
             Optional<EarlierRows> snapshotRows = Optional.empty();
             if (snapshot && stored.isEmpty() && !probe.wasUsed() && start.proceeds()) {
-                snapshotRows = Optional.of(new EarlierRows(settings, capture, installation.captured(), true));
+                snapshotRows = Optional.of(new EarlierRows(settings, installation.captured(), true));
                 snapshotRows.get().requireChosenSnapshot(session);
             }
             boolean unexplained = stored.isEmpty()
                     && server.registration().isEmpty()
                     && server.slot().isPresent();
             if (unexplained && start.proceeds() && !snapshot && settings.pgoutput()) {
-                new EarlierRows(settings, capture, installation.captured(), false).requireNoneBeforeSlot();
+                new EarlierRows(settings, installation.captured(), false).requireNoneBeforeSlot();
             }
             Optional<EarlierRows> earlierRows = Optional.empty();
             if (start.decision() instanceof Decision.CreateSlot) {
                 installation.beforeCreating(server.standby(), kafka.cluster());
-                earlierRows = Optional.of(new EarlierRows(settings, capture, installation.captured(), snapshot));
+                earlierRows = Optional.of(new EarlierRows(settings, installation.captured(), snapshot));
                 earlierRows.get().requireNone(session);
             } else if (start.failsWith(TaskCode.SLOT_MISSING)
                     && server.registration().isEmpty()

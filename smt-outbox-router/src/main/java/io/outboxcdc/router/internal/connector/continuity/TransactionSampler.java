@@ -12,7 +12,6 @@ import org.slf4j.LoggerFactory;
 
 import java.sql.SQLException;
 import java.util.List;
-import java.util.Map;
 import java.util.Optional;
 import java.util.concurrent.Executors;
 import java.util.concurrent.RejectedExecutionException;
@@ -53,14 +52,13 @@ final class TransactionSampler {
     private boolean failing;
 
     /** Continues the stored label if the stream resumes exactly at its offset. */
-    TransactionSampler(StreamSettings settings, Map<String, String> config, StartCheck check) {
+    TransactionSampler(StreamSettings settings, StartCheck check) {
         this.settings = settings;
         this.server = check.server().startedAt();
-        this.routing = PassedTransactions.routingOf(config);
+        this.routing = PassedTransactions.routingOf(settings.options().all());
         this.executor =
                 Executors.newSingleThreadScheduledExecutor(new DaemonThreads("outbox-sampler-" + settings.slot()));
-        boolean maySkip = settings.slotMayLead()
-                || config.getOrDefault("errors.tolerance", "").strip().equalsIgnoreCase("all");
+        boolean maySkip = settings.slotMayLead() || settings.options().toleratesErrors();
         if (maySkip || settings.embedded() || check.server().standby() || server.isEmpty()) {
             executor.shutdown();
         } else if (check.decision() instanceof Decision.Resume resume) {

@@ -1,5 +1,6 @@
 package io.outboxcdc.router.internal.connector.delivery;
 
+import io.outboxcdc.router.internal.connector.ConnectorSettings;
 import io.outboxcdc.router.internal.kafka.Brokers;
 import io.outboxcdc.sql.internal.task.MarkerDefect;
 import io.outboxcdc.sql.internal.task.TaskCode;
@@ -7,7 +8,6 @@ import org.apache.kafka.clients.admin.Admin;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-import java.util.Map;
 import java.util.Objects;
 import java.util.Optional;
 import java.util.concurrent.ExecutionException;
@@ -20,13 +20,13 @@ final class BrokerDefects {
     private BrokerDefects() {}
 
     /** Why the task must not write; empty also if the brokers do not answer. */
-    static Optional<DeliveryException> refusal(Admin admin, Map<String, String> settings) {
+    static Optional<DeliveryException> refusal(Admin admin, ConnectorSettings settings) {
         try {
             int level = Brokers.metadataLevel(admin);
             if (MarkerDefect.forbidsTransactions(
                     level,
-                    Objects.toString(settings.get(MarkerDefect.OPTION), ""),
-                    Objects.toString(settings.get(MarkerDefect.ACCEPT_OPTION), ""))) {
+                    Objects.toString(settings.all().get(MarkerDefect.OPTION), ""),
+                    Objects.toString(settings.all().get(MarkerDefect.ACCEPT_OPTION), ""))) {
                 return Optional.of(new DeliveryException(
                         TaskCode.KAFKA_20734,
                         "The brokers run Kafka %s, and this worker uses exactly-once: %s. %s"

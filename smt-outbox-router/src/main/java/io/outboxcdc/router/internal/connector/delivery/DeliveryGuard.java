@@ -1,5 +1,6 @@
 package io.outboxcdc.router.internal.connector.delivery;
 
+import io.outboxcdc.router.internal.connector.ConnectorSettings;
 import io.outboxcdc.router.internal.connector.acks.LossDetector;
 import io.outboxcdc.router.internal.connector.output.GuardedChain;
 import io.outboxcdc.router.internal.connector.output.OutageWait;
@@ -17,9 +18,7 @@ import org.apache.kafka.connect.source.SourceTaskContext;
 import org.jspecify.annotations.Nullable;
 
 import java.lang.reflect.InaccessibleObjectException;
-import java.util.Map;
 import java.util.Optional;
-import java.util.Set;
 import java.util.function.Predicate;
 
 /**
@@ -33,7 +32,6 @@ public final class DeliveryGuard {
     private final ProducerWatch watch;
     private final DisabledSafeguards disabled;
     private final TaskTopics topics;
-    private final Set<String> letterTopics;
     private final Optional<OutageWait> outageWait; // suspends the task during an outage, if the runtime allows it
     private final Optional<GuardedChain> chain; // checks each record before it is sent, if needed and possible
     private boolean filters;
@@ -46,8 +44,7 @@ public final class DeliveryGuard {
     public static Optional<DeliveryGuard> install(
             SourceTask task,
             SourceTaskContext context,
-            Map<String, String> settings,
-            Set<String> letterTopics,
+            ConnectorSettings settings,
             RejectionHistory history,
             DisabledSafeguards disabled) {
         ProducerWatch watch = null;
@@ -58,7 +55,7 @@ public final class DeliveryGuard {
             watch.start();
             // From here on, Connect closes the watch with the producer, even if the constructor below fails the task.
             worker.replaceProducer(watch.producer.proxy(watch::close));
-            return Optional.of(new DeliveryGuard(watch, worker, letterTopics, history, disabled));
+            return Optional.of(new DeliveryGuard(watch, worker, history, disabled));
         } catch (ReflectiveOperationException
                 | InaccessibleObjectException
                 | SecurityException
@@ -74,11 +71,7 @@ public final class DeliveryGuard {
     }
 
     private DeliveryGuard(
-            ProducerWatch watch,
-            WorkerTaskAccess worker,
-            Set<String> letterTopics,
-            RejectionHistory history,
-            DisabledSafeguards disabled)
+            ProducerWatch watch, WorkerTaskAccess worker, RejectionHistory history, DisabledSafeguards disabled)
             throws ReflectiveOperationException {
         this.watch = watch;
         this.disabled = disabled;
@@ -88,10 +81,10 @@ public final class DeliveryGuard {
             });
         }
         outageWait = installOutageWait(worker);
-        this.letterTopics = Set.copyOf(letterTopics);
+
         topics = new TaskTopics(
                 watch.admin, watch.catalog, watch.settings, worker.mayCreateTopics(), outageWait.orElse(NEVER_RETRY));
-        watch.repeat(() -> topics.protectLetters(letterTopics));
+        watch.repeat(topics::protectLetters);
         chain = installChain(worker, outageWait.orElse(NEVER_RETRY), history);
         try {
             ChainInstaller.addFilter(worker, this::passes);
@@ -119,12 +112,12 @@ public final class DeliveryGuard {
         OutputLimits limits = new OutputLimits(
                 maxBytes,
                 GuardOption.maxRejections(watch.settings),
-                ConnectorDefaults.isStockCompatible(watch.settings),
+                ConnectorDefaults.isStockCompatible(watch.settings.all()),
                 watch.catalog);
         try {
             return ChainInstaller.install(
                     worker,
-                    watch.settings.getOrDefault("transforms", ""),
+                    watch.settings.text("transforms"),
                     disabled,
                     (stages, converters) -> new GuardedChain(stages, converters, limits, wait, history));
         } catch (ReflectiveOperationException | RuntimeException e) {
@@ -190,7 +183,7 @@ public final class DeliveryGuard {
 
     /** Whether a dead letter will remain in this topic. */
     public boolean keepsLetters(String topic) {
-        return topics.keepsLetters(topic, letterTopics);
+        return topics.keepsLetters(topic);
     }
 
     /** How many writes Kafka has answered. */

@@ -1,5 +1,6 @@
 package io.outboxcdc.router.internal.connector.delivery;
 
+import io.outboxcdc.router.internal.connector.ConnectorSettings;
 import io.outboxcdc.router.internal.connector.output.OutputLimits;
 import io.outboxcdc.sql.internal.task.MarkerDefect;
 import io.outboxcdc.sql.internal.task.OutboxName;
@@ -13,7 +14,6 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 import java.time.Duration;
-import java.util.Map;
 import java.util.Objects;
 
 /** The options that the connector adds to Debezium's. */
@@ -118,26 +118,20 @@ public final class GuardOption {
         }
     }
 
-    public static Duration waitLimit(Map<String, String> settings) {
-        return Duration.ofMillis((Integer)
-                Objects.requireNonNull(addTo(new ConfigDef()).parse(settings).get(TaskCode.Waits.OPTION)));
+    public static Duration waitLimit(ConnectorSettings settings) {
+        return Duration.ofMillis((Integer) Objects.requireNonNull(value(settings, TaskCode.Waits.OPTION)));
     }
 
-    static int maxRejections(Map<String, String> settings) {
-        return (Integer)
-                Objects.requireNonNull(addTo(new ConfigDef()).parse(settings).get(OutputLimits.MAX_REJECTIONS));
-    }
-
-    static boolean toleratesErrors(Map<String, String> settings) {
-        return Objects.toString(settings.get("errors.tolerance"), "").strip().equalsIgnoreCase("all");
+    static int maxRejections(ConnectorSettings settings) {
+        return (Integer) Objects.requireNonNull(value(settings, OutputLimits.MAX_REJECTIONS));
     }
 
     /** For a task that cannot wrap its producer. The order of events depends on that, so only an explicit setting lets it run. */
-    static void failUnlessWaived(Map<String, String> settings, Exception cause) {
+    static void failUnlessWaived(ConnectorSettings settings, Exception cause) {
         String problem = "Cannot access the task's producer in this runtime (" + cause + ").";
         String effects = "later events can overtake a failed write, stalled topics and topic limits are not detected,"
                 + " and exactly-once needs the Kafka feature transaction.version=1.";
-        if (!Boolean.FALSE.equals(addTo(new ConfigDef()).parse(settings).get(NAME))) {
+        if (!Boolean.FALSE.equals(value(settings, NAME))) {
             throw new DeliveryException(
                     TaskCode.DELIVERY_GUARD_UNAVAILABLE,
                     "%s Use Apache Kafka Connect 3.7 to 4.4. With the connector option %s=false the task runs, but %s"
@@ -147,11 +141,13 @@ public final class GuardOption {
     }
 
     /** Whether the settings ask for every part of the guard. */
-    public static boolean isRequired(Map<String, String> settings) {
-        return addTo(new ConfigDef()).parse(settings).get(NAME) instanceof Boolean explicit
+    public static boolean isRequired(ConnectorSettings settings) {
+        return value(settings, NAME) instanceof Boolean explicit
                 ? explicit
-                : Objects.toString(settings.get("exactly.once.support"), "")
-                        .strip()
-                        .equalsIgnoreCase("required");
+                : settings.keyword("exactly.once.support").equals("required");
+    }
+
+    private static @Nullable Object value(ConnectorSettings settings, String option) {
+        return addTo(new ConfigDef()).parse(settings.all()).get(option);
     }
 }

@@ -1,5 +1,6 @@
 package io.outboxcdc.router.internal.connector.delivery;
 
+import io.outboxcdc.router.internal.connector.ConnectorSettings;
 import io.outboxcdc.router.internal.upstream.ConnectField;
 import io.outboxcdc.router.internal.upstream.QueueOwner;
 import org.apache.kafka.clients.producer.Callback;
@@ -13,7 +14,6 @@ import java.lang.reflect.InvocationHandler;
 import java.lang.reflect.InvocationTargetException;
 import java.lang.reflect.Method;
 import java.lang.reflect.Proxy;
-import java.util.Map;
 import java.util.Optional;
 
 /**
@@ -36,16 +36,16 @@ public final class OrderGuard implements InvocationHandler {
     }
 
     /** Wraps the producer of the task that owns a Debezium queue. If a worker prevents that, the task fails unless it opts out. */
-    public static void require(QueueSource queue, Map<String, String> settings) {
+    public static void require(QueueSource queue, ConnectorSettings settings) {
         // Only a worker adds this setting. Debezium's engine has no producer.
-        if (settings.containsKey("task.class")) {
+        if (settings.all().containsKey("task.class")) {
             install(queue, settings).ifPresent(failure -> GuardOption.failUnlessWaived(settings, failure));
         }
     }
 
     /** Returns what prevented it. Does nothing if the task has a guard. */
     @SuppressWarnings("unchecked") // the proxy stands for a producer of that type
-    private static Optional<Exception> install(QueueSource queue, Map<String, String> settings) {
+    private static Optional<Exception> install(QueueSource queue, ConnectorSettings settings) {
         try {
             SourceTask task = QueueOwner.of(queue.get());
             SourceTaskContext context = (SourceTaskContext) ConnectField.TASK_CONTEXT.of(task);

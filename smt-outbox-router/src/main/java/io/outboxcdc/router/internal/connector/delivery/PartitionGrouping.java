@@ -1,5 +1,6 @@
 package io.outboxcdc.router.internal.connector.delivery;
 
+import io.outboxcdc.router.internal.connector.ConnectorSettings;
 import io.outboxcdc.router.internal.kafka.PartitionPosition;
 import io.outboxcdc.router.internal.smt.topic.TopicCatalog;
 import io.outboxcdc.router.internal.smt.topic.TopicLimits;
@@ -51,11 +52,11 @@ final class PartitionGrouping {
 
     /** Never groups if a record's partition cannot be predicted, or if Connect would continue after a failed send. */
     static PartitionGrouping of(
-            AbstractConfig producer, Map<String, String> connector, TopicCatalog catalog, IntSupplier tasks) {
+            AbstractConfig producer, ConnectorSettings connector, TopicCatalog catalog, IntSupplier tasks) {
         if (producer.getClass(ProducerConfig.PARTITIONER_CLASS_CONFIG) != null
                 || producer.getBoolean(ProducerConfig.PARTITIONER_IGNORE_KEYS_CONFIG)
                 || !producer.getList(ProducerConfig.INTERCEPTOR_CLASSES_CONFIG).isEmpty()
-                || GuardOption.toleratesErrors(connector)) {
+                || connector.toleratesErrors()) {
             return never();
         }
         long batchBytes = Math.max(1, producer.getInt(ProducerConfig.BATCH_SIZE_CONFIG));

@@ -1,12 +1,12 @@
 package io.outboxcdc.router.internal.connector.delivery;
 
+import io.outboxcdc.router.internal.connector.ConnectorSettings;
 import io.outboxcdc.router.internal.connector.DaemonThreads;
 import io.outboxcdc.router.internal.connector.acks.KafkaLogs;
 import io.outboxcdc.router.internal.connector.acks.LossDetector;
 import io.outboxcdc.router.internal.kafka.BatchingSender;
 import io.outboxcdc.router.internal.kafka.KafkaTopicCatalog;
 import io.outboxcdc.router.internal.kafka.SendWindow;
-import io.outboxcdc.router.internal.link.LaterTransforms;
 import org.apache.kafka.clients.admin.Admin;
 import org.apache.kafka.clients.admin.AdminClientConfig;
 import org.apache.kafka.clients.producer.Producer;
@@ -35,7 +35,7 @@ final class ProducerWatch {
     /** One entry for each running task of this worker. Their number matters, because they share the heap for their batches. */
     private static final Set<ProducerWatch> RUNNING = ConcurrentHashMap.newKeySet();
 
-    final Map<String, String> settings;
+    final ConnectorSettings settings;
     final AbstractConfig config;
     final Admin admin;
     final KafkaTopicCatalog catalog;
@@ -46,7 +46,7 @@ final class ProducerWatch {
     final Optional<EarlyOffsets> earlyOffsets;
     private final ScheduledExecutorService watchdog;
 
-    ProducerWatch(WorkerTaskAccess worker, Map<String, String> settings) throws ReflectiveOperationException {
+    ProducerWatch(WorkerTaskAccess worker, ConnectorSettings settings) throws ReflectiveOperationException {
         this.settings = settings;
         offsetsTopic = worker.transactionalOffsetsTopic();
         config = worker.producerConfig();
@@ -58,7 +58,7 @@ final class ProducerWatch {
         losses = Set.of("all", "-1").contains(config.getString(ProducerConfig.ACKS_CONFIG))
                 ? Optional.of(new LossDetector(new KafkaLogs(admin, adminSettings(config))))
                 : Optional.empty();
-        catalog = new KafkaTopicCatalog(admin, !new LaterTransforms(settings).mayRename(), this::writtenTopics);
+        catalog = new KafkaTopicCatalog(admin, !settings.laterTransforms().mayRename(), this::writtenTopics);
         BatchLimit batchLimit = new BatchLimit(config.getInt(ProducerConfig.BATCH_SIZE_CONFIG), catalog);
         PartitionGrouping grouping = PartitionGrouping.of(config, settings, catalog, RUNNING::size);
         FailStop failStop =
@@ -121,7 +121,7 @@ final class ProducerWatch {
                 producer.pending(),
                 topics -> TopicHealth.read(admin, topics),
                 producer::longestThrottle,
-                StallDetector.heartbeatTopic(settings));
+                StallDetector.heartbeatTopic(settings.all()));
         long interval = StallDetector.INTERVAL.toMillis();
         watchdog.scheduleWithFixedDelay(
                 () -> detector.check().ifPresent(producer::fail), interval, interval, TimeUnit.MILLISECONDS);

@@ -1,5 +1,6 @@
 package io.outboxcdc.router.internal.connector.delivery;
 
+import io.outboxcdc.router.internal.connector.ConnectorSettings;
 import io.outboxcdc.router.internal.connector.output.OutageWait;
 import io.outboxcdc.router.internal.kafka.KafkaTopicCatalog;
 import io.outboxcdc.router.internal.kafka.LetterRetention;
@@ -34,29 +35,27 @@ final class TaskTopics {
     private record Answer(boolean keepsLetters, long nanoTime) {}
 
     private final KafkaTopicCatalog catalog;
-    private final Map<String, String> settings;
+    private final ConnectorSettings settings;
     private final boolean mayCreate;
     private final OutageWait outage;
     private final TopicCreation creation;
     private final LetterRetention retention;
     private final String heartbeatTopic;
+    private final Set<String> letterTopics;
     private final Set<String> written = new HashSet<>();
     private final Map<String, Answer> answers = new HashMap<>();
 
     /** @param mayCreate whether the worker lets connectors create topics */
     TaskTopics(
-            Admin admin,
-            KafkaTopicCatalog catalog,
-            Map<String, String> settings,
-            boolean mayCreate,
-            OutageWait outage) {
+            Admin admin, KafkaTopicCatalog catalog, ConnectorSettings settings, boolean mayCreate, OutageWait outage) {
         this.catalog = catalog;
         this.settings = settings;
         this.mayCreate = mayCreate;
         this.outage = outage;
+        letterTopics = settings.letterTopics();
         creation = new TopicCreation(new TopicCreator(admin, TIMEOUT)::create, outage);
         retention = new LetterRetention(admin, TIMEOUT);
-        heartbeatTopic = StallDetector.heartbeatTopic(settings);
+        heartbeatTopic = StallDetector.heartbeatTopic(settings.all());
     }
 
     /** Creates the topic of an event, a heartbeat or any other record, if it is missing. */
@@ -70,12 +69,12 @@ final class TaskTopics {
 
     private void before(String topic, TopicPlan.Kind kind) {
         if (mayCreate && written.add(topic) && catalog.limits(topic).equals(TopicLimits.UNKNOWN)) {
-            creation.create(TopicPlan.of(settings, topic, kind));
+            creation.create(TopicPlan.of(settings.all(), topic, kind));
         }
     }
 
     /** Stops the expiry of earlier dead letters, which must not wait for the next one. */
-    void protectLetters(Set<String> letterTopics) {
+    void protectLetters() {
         for (String topic : letterTopics) {
             try {
                 retention.keepForever(topic);
@@ -87,26 +86,27 @@ final class TaskTopics {
         }
     }
 
-    /**
-     * Whether a dead letter is known to remain in this topic. Waits while Kafka is unavailable.
-     *
-     * @param letterTopics the dead-letter topics that the routers' options name
-     */
-    boolean keepsLetters(String topic, Set<String> letterTopics) {
+    /** Whether a dead letter is known to remain in this topic, which a later transform may have chosen. */
+    boolean keepsLetters(String topic) {
+        return keepsLetters(topic, letterTopics.contains(topic));
+    }
+
+    /** Waits while Kafka is unavailable. {@code own} is whether a router's option names the topic. */
+    boolean keepsLetters(String topic, boolean own) {
         Answer answer = answers.get(topic);
         if (answer == null || System.nanoTime() - answer.nanoTime > ANSWER_TTL.toNanos()) {
-            answer = new Answer(askKafka(topic, letterTopics), System.nanoTime());
+            answer = new Answer(askKafka(topic, own), System.nanoTime());
             answers.put(topic, answer);
         }
         return answer.keepsLetters;
     }
 
-    private boolean askKafka(String topic, Set<String> letterTopics) {
-        TopicPlan plan = TopicPlan.of(settings, topic, TopicPlan.Kind.DEAD_LETTERS);
+    private boolean askKafka(String topic, boolean own) {
+        TopicPlan plan = TopicPlan.of(settings.all(), topic, TopicPlan.Kind.DEAD_LETTERS);
         do {
             try {
                 // A topic that a later transform chose may also carry events, so its retention stays as it is.
-                return letterTopics.contains(topic)
+                return own
                         ? retention.keepForever(topic)
                         : retention.limits(topic).isEmpty();
             } catch (ExecutionException e) {

@@ -1,5 +1,6 @@
 package io.outboxcdc.router.internal.connector.delivery;
 
+import io.outboxcdc.router.internal.connector.ConnectorSettings;
 import io.outboxcdc.router.internal.connector.output.OutageWait;
 import io.outboxcdc.router.internal.upstream.ConnectField;
 import io.outboxcdc.router.internal.upstream.PrivateMethods;
@@ -108,8 +109,8 @@ record WorkerTaskAccess(Object worker, Object workerTask, SourceTaskContext cont
      * Whether the producer must stop at a failed write. A transaction fails as a whole, and closing its producer would leave it
      * open for consumers to wait on. With {@code errors.tolerance=all}, the user has chosen to skip the record.
      */
-    boolean needsFailStop(Map<String, String> settings) throws ReflectiveOperationException {
-        return transactionalOffsetsTopic().isEmpty() && !GuardOption.toleratesErrors(settings);
+    boolean needsFailStop(ConnectorSettings settings) throws ReflectiveOperationException {
+        return transactionalOffsetsTopic().isEmpty() && !settings.toleratesErrors();
     }
 
     /** The offsets topic, if the task's own producer writes the offsets, as it does with exactly-once; otherwise empty. */

@@ -16,7 +16,7 @@ import java.util.stream.IntStream;
 import java.util.stream.Stream;
 
 /** Reads a table's current columns with the connector's credentials. Used only for rows that do not fit the router's options. */
-public record ColumnCatalog(StreamSettings settings, Map<String, String> config, DatabaseRetry retry) {
+public record ColumnCatalog(StreamSettings settings, DatabaseRetry retry) {
 
     /**
      * Selects a table's columns, and which of them are published. PostgreSQL 14 has no column lists, and only 18 can publish a
@@ -46,7 +46,7 @@ public record ColumnCatalog(StreamSettings settings, Map<String, String> config,
     }
 
     private boolean omitsDroppedTypes() {
-        Configuration options = Configuration.from(config);
+        Configuration options = Configuration.from(settings.options().all());
         return !options.getBoolean(PostgresConnectorConfig.INCLUDE_UNKNOWN_DATATYPES)
                 && Stream.of(options.getString("converters", "").split(",", -1))
                         .map(alias ->
@@ -55,7 +55,9 @@ public record ColumnCatalog(StreamSettings settings, Map<String, String> config,
     }
 
     private Optional<CurrentColumns> query(TableName table) throws SQLException {
-        ColumnNameFilter included = new PostgresConnectorConfig(Configuration.from(config)).getColumnFilter();
+        ColumnNameFilter included = new PostgresConnectorConfig(
+                        Configuration.from(settings.options().all()))
+                .getColumnFilter();
         try (Session session = Session.plain(settings)) {
             return session.ifAllowed(
                     COLUMNS,

@@ -18,6 +18,8 @@ import java.util.Optional;
  * @param worker empty where the task's stop cannot be observed, as under Debezium's own task; the retries then have a time limit
  */
 public record DatabaseRetry(Optional<OutageWait> worker) {
+    public static final DatabaseRetry LIMITED = new DatabaseRetry(Optional.empty());
+
     private static final Logger LOG = LoggerFactory.getLogger(DatabaseRetry.class);
     private static final Duration DELAY = Duration.ofSeconds(1);
     private static final Duration LIMIT = TaskCode.ROW_NOT_KEPT.failsAfter().orElseThrow();

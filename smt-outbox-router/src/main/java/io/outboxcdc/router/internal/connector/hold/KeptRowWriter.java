@@ -7,6 +7,7 @@ import io.outboxcdc.router.internal.smt.decode.OutboxEvent;
 import io.outboxcdc.router.internal.smt.model.DeadLetterReason;
 import io.outboxcdc.router.internal.smt.route.RowProtection;
 import io.outboxcdc.router.internal.smt.route.WholeCopyRule;
+import io.outboxcdc.router.internal.smt.topic.TopicCatalog;
 import io.outboxcdc.sql.internal.task.Safeguard;
 import io.outboxcdc.sql.internal.task.SqlTransactions;
 import io.outboxcdc.sql.internal.task.store.StoredTable;
@@ -19,7 +20,6 @@ import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
-import java.util.function.IntSupplier;
 import java.util.stream.Collectors;
 
 /**
@@ -49,7 +49,7 @@ public final class KeptRowWriter implements AutoCloseable {
     private static final String AWAIT_STANDBYS = "SELECT set_config('synchronous_commit', NULL, true)";
 
     private final StreamSettings settings;
-    private final IntSupplier currentLetterLimit;
+    private final TopicCatalog topics;
     private final DatabaseRetry retry;
     private final DisabledSafeguards disabled;
     private final RowReleases releases;
@@ -61,9 +61,9 @@ public final class KeptRowWriter implements AutoCloseable {
     private @Nullable List<StoredTable> outboxes; // read again after each disconnect
 
     public KeptRowWriter(
-            StreamSettings settings, IntSupplier currentLetterLimit, DatabaseRetry retry, DisabledSafeguards disabled) {
+            StreamSettings settings, TopicCatalog topics, DatabaseRetry retry, DisabledSafeguards disabled) {
         this.settings = settings;
-        this.currentLetterLimit = currentLetterLimit;
+        this.topics = topics;
         this.retry = retry;
         this.disabled = disabled;
         this.releases = new RowReleases(settings.slot());
@@ -185,7 +185,7 @@ public final class KeptRowWriter implements AutoCloseable {
     }
 
     private void writeLimit() throws SQLException {
-        int limit = limitReported ? ASSUMED_LETTER_LIMIT : currentLetterLimit.getAsInt();
+        int limit = limitReported ? ASSUMED_LETTER_LIMIT : settings.options().letterLimit(topics);
         if (limit < ASSUMED_LETTER_LIMIT) {
             write(own -> {
                 for (StoredTable outbox : outboxes(own)) {

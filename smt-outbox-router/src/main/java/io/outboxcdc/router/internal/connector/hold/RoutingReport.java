@@ -9,7 +9,6 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 import java.sql.SQLException;
-import java.util.Map;
 
 /**
  * Tells the audit when a task starts with changed transforms. A monitor that was down while a temporary filter applied would
@@ -34,14 +33,14 @@ public final class RoutingReport {
     private RoutingReport() {}
 
     /** Stores the task's routing digest for the audit. A failure is only logged, so that it does not stop delivery. */
-    public static void send(StreamSettings stream, Map<String, String> config) {
+    public static void send(StreamSettings stream) {
         try (Session session = Session.plain(stream)) {
             session.execute(SETTINGS);
             for (StoredTable outbox : OutboxObjects.withAudit(session, stream)) {
                 session.execute(
                         REPORT.formatted(outbox.sql()),
                         stream.slot(),
-                        RoutingDigest.of(config).toString(),
+                        RoutingDigest.of(stream.options().all()).toString(),
                         ShardNames.base(stream.slot()));
             }
         } catch (SQLException e) {

@@ -84,7 +84,7 @@ public final class TaskHolds {
 
         Optional<HoldPosition> sent = exactlyOnce ? Optional.empty() : stream.map(HoldingStream::sentPosition);
         boolean snapshot = start.stored().isEmpty()
-                ? options.takesSnapshot()
+                ? settings.options().takesSnapshot()
                 : new ConnectorOffset(start.stored()).isOfUnfinishedSnapshot();
         // Closing only disconnects. The session reconnects when the stream needs it.
         try (HoldSession session =

@@ -1,38 +1,31 @@
 package io.outboxcdc.router.internal.connector.routers;
 
-import io.debezium.config.Configuration;
+import io.outboxcdc.router.internal.connector.ConnectorSettings;
 import io.outboxcdc.router.internal.smt.config.Choice;
 import io.outboxcdc.router.internal.smt.config.RouterOption;
 import io.outboxcdc.router.internal.smt.config.Settings;
-import io.outboxcdc.router.internal.smt.topic.TopicCatalog;
-import io.outboxcdc.router.internal.smt.validate.SettingsReader;
 import io.outboxcdc.sql.internal.task.TaskCode;
 import org.apache.kafka.connect.errors.ConnectException;
 import org.apache.kafka.connect.source.SourceRecord;
 
 import java.util.ArrayList;
-import java.util.Arrays;
 import java.util.HashMap;
 import java.util.List;
-import java.util.Locale;
 import java.util.Map;
-import java.util.Objects;
 import java.util.Optional;
-import java.util.Set;
 import java.util.function.Predicate;
-import java.util.stream.Collectors;
 
 /**
  * Finds the router that holds in a connector's configuration, and the settings under which holding would be unsafe.
  *
  * @param canDropAny whether the task can drop a postponed record that bypasses the router
  */
-public record HoldOptions(Map<String, String> config, boolean canDropAny) {
+public record HoldOptions(ConnectorSettings settings, boolean canDropAny) {
 
     private static final String HOLD = Choice.OnInvalidEvent.HOLD.text();
 
     public HoldOptions(Map<String, String> config) {
-        this(config, true);
+        this(ConnectorSettings.of(config), true);
     }
 
     /** The option that asks for holding, with its transform's prefix; empty if at most the default does. */
@@ -52,7 +45,7 @@ public record HoldOptions(Map<String, String> config, boolean canDropAny) {
 
     /** The {@link #problems} that {@code on.invalid.event=hold} would have. */
     public List<String> problemsIfChosen() {
-        return routers().stream()
+        return settings.routers().stream()
                 .limit(1)
                 .flatMap(prefix -> needs(prefix).stream())
                 .map(need -> TaskCode.HOLD_UNSUPPORTED.message("on.invalid.event=hold needs " + need + "."))
@@ -75,20 +68,20 @@ public record HoldOptions(Map<String, String> config, boolean canDropAny) {
             needs.add("no predicate but TopicNameMatches, with the delivery guard; remove " + prefix
                     + "predicate, and select tables with " + prefix + RouterOption.TABLES.key);
         }
-        if (!value(prefix + RouterOption.MESSAGE_PREFIX.key).isEmpty()) {
+        if (!settings.keyword(prefix + RouterOption.MESSAGE_PREFIX.key).isEmpty()) {
             needs.add("events in a table, which can be redriven and recovered; remove " + prefix
                     + RouterOption.MESSAGE_PREFIX.key);
         }
-        if (value("heartbeat.interval.ms").matches("0*")) {
+        if (settings.keyword("heartbeat.interval.ms").matches("0*")) {
             needs.add("heartbeat.interval.ms above 0, so that the slot advances past held events");
         }
-        if (toleratesErrors()) {
+        if (settings.toleratesErrors()) {
             needs.add("errors.tolerance=none, so that Connect skips no record");
         }
-        if (value("transaction.boundary").matches("interval|connector")) {
+        if (settings.keyword("transaction.boundary").matches("interval|connector")) {
             needs.add("transaction.boundary=poll");
         }
-        if (value("snapshot.mode").equals("initial_only")) {
+        if (settings.keyword("snapshot.mode").equals("initial_only")) {
             needs.add("a snapshot.mode that streams");
         }
         return needs;
@@ -96,26 +89,26 @@ public record HoldOptions(Map<String, String> config, boolean canDropAny) {
 
     /** Which of a poll's records reach the only router, unchanged. Empty if the task cannot tell. */
     public Optional<Predicate<SourceRecord>> routerInput() {
-        return startsWithOnlyRouter() ? predicate(routers().get(0)) : Optional.empty();
+        return startsWithOnlyRouter() ? predicate(settings.routers().get(0)) : Optional.empty();
     }
 
     /** Evaluates a transform's predicate as Connect does, if that is possible. */
     private Optional<Predicate<SourceRecord>> predicate(String prefix) {
-        if (text(prefix + "predicate").isEmpty()) {
+        if (settings.text(prefix + "predicate").isEmpty()) {
             return Optional.of(record -> true);
         }
-        String own = "predicates." + text(prefix + "predicate") + ".";
-        if (!canDropAny || !text(own + "type").matches("(org\\.apache\\.kafka\\..*)?TopicNameMatches")) {
+        String own = "predicates." + settings.text(prefix + "predicate") + ".";
+        if (!canDropAny || !settings.text(own + "type").matches("(org\\.apache\\.kafka\\..*)?TopicNameMatches")) {
             return Optional.empty();
         }
-        boolean negated = value(prefix + "negate").equals("true");
+        boolean negated = settings.keyword(prefix + "negate").equals("true");
         Map<String, Boolean> byTopic = new HashMap<>();
         return Optional.of(record -> byTopic.computeIfAbsent(
-                record.topic(), topic -> negated != (topic != null && topic.matches(text(own + "pattern")))));
+                record.topic(), topic -> negated != (topic != null && topic.matches(settings.text(own + "pattern")))));
     }
 
     private boolean startsWithOnlyRouter() {
-        return routers().equals(transforms().subList(0, 1));
+        return settings.routers().equals(settings.transforms().subList(0, 1));
     }
 
     /** The settings of the router that holds if it has the tables. Fails if there are {@link #problems}. */
@@ -125,7 +118,7 @@ public record HoldOptions(Map<String, String> config, boolean canDropAny) {
         }
         return routerWith(HOLD)
                 .or(() -> routerWith("").filter(prefix -> needs(prefix).isEmpty()))
-                .map(this::settings);
+                .map(settings::router);
     }
 
     /** The embedded engine applies transforms on other threads, where the task cannot hold their records. */
@@ -137,76 +130,10 @@ public record HoldOptions(Map<String, String> config, boolean canDropAny) {
         }
     }
 
-    public boolean hasOtherBroker() {
-        return routers().stream().anyMatch(prefix -> settings(prefix).broker() != Choice.Broker.KAFKA);
-    }
-
-    public boolean toleratesErrors() {
-        return value("errors.tolerance").equals("all");
-    }
-
-    /** Whether a start without an offset reads the existing rows. */
-    public boolean takesSnapshot() {
-        return !value("snapshot.mode").matches("no_data|never");
-    }
-
-    public boolean hasRouter() {
-        return !routers().isEmpty();
-    }
-
-    /** Whether no later transform can rename a record's topic. */
-    public boolean endsWithRouter() {
-        List<String> transforms = transforms();
-        return routers().equals(List.of(transforms.get(transforms.size() - 1)));
-    }
-
-    /** The routers' dead-letter topics, before any later transform. */
-    public Set<String> letterTopics() {
-        return routers().stream()
-                .map(prefix -> settings(prefix).deadLetterTopic())
-                .collect(Collectors.toSet());
-    }
-
-    /** The size above which some router's dead letter omits columns. */
-    public int letterLimit(TopicCatalog topics) {
-        return routers().stream()
-                .map(this::settings)
-                .filter(router -> router.onInvalidEvent() != Choice.OnInvalidEvent.FAIL)
-                .mapToInt(router -> Math.min(
-                        router.maxRecordBytes(),
-                        topics.limits(router.deadLetterTopic()).maxRecordBytes()))
-                .min()
-                .orElse(Integer.MAX_VALUE);
-    }
-
-    private Settings settings(String prefix) {
-        return SettingsReader.read(
-                Configuration.from(config).subset(prefix, true).asMap());
-    }
-
     private Optional<String> routerWith(String onInvalidEvent) {
-        return routers().stream()
-                .filter(prefix -> value(prefix + RouterOption.ON_INVALID.key).equals(onInvalidEvent))
+        return settings.routers().stream()
+                .filter(prefix ->
+                        settings.keyword(prefix + RouterOption.ON_INVALID.key).equals(onInvalidEvent))
                 .findFirst();
-    }
-
-    private List<String> routers() {
-        return transforms().stream()
-                .filter(prefix -> value(prefix + "type").matches("(io\\.outboxcdc\\.router\\.)?outboxrouter"))
-                .toList();
-    }
-
-    private List<String> transforms() {
-        return Arrays.stream(Objects.toString(config.get("transforms"), "").split(",", -1))
-                .map(alias -> "transforms." + alias.strip() + ".")
-                .toList();
-    }
-
-    private String value(String key) {
-        return text(key).toLowerCase(Locale.ROOT);
-    }
-
-    private String text(String key) {
-        return Objects.toString(config.get(key), "").strip();
     }
 }

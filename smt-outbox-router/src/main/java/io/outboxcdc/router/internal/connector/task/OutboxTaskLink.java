@@ -1,5 +1,6 @@
 package io.outboxcdc.router.internal.connector.task;
 
+import io.outboxcdc.router.internal.connector.ConnectorSettings;
 import io.outboxcdc.router.internal.connector.continuity.ContinuityGuard;
 import io.outboxcdc.router.internal.connector.continuity.RewoundOffset;
 import io.outboxcdc.router.internal.connector.continuity.StreamSettings;
@@ -14,7 +15,6 @@ import io.outboxcdc.router.internal.connector.hold.RoutingReport;
 import io.outboxcdc.router.internal.connector.hold.TaskHolds;
 import io.outboxcdc.router.internal.connector.output.RejectionHistory;
 import io.outboxcdc.router.internal.connector.routers.HoldOptions;
-import io.outboxcdc.router.internal.link.LaterTransforms;
 import io.outboxcdc.router.internal.link.RejectedException;
 import io.outboxcdc.router.internal.link.Routed;
 import io.outboxcdc.router.internal.link.TaskLink;
@@ -57,39 +57,32 @@ public final class OutboxTaskLink implements TaskLink, RejectionHistory {
         this.disabled = disabled;
     }
 
-    public void routeAs(OutboxName name) {
-        routerDefaults = name.routerDefaults();
-    }
-
     /** To be called before the first record, also by a task that only takes a snapshot. */
-    public void precede(LaterTransforms later) {
-        masking = later.masking();
-    }
-
-    /** The guard also lets a dead letter wait out a database outage of any length. To be called before {@link #start}. */
-    public void deliverThrough(DeliveryGuard installed) {
-        guard = Optional.of(installed);
+    void configure(ConnectorSettings settings, Optional<DeliveryGuard> installed) {
+        routerDefaults =
+                OutboxName.in(settings.all()).map(OutboxName::routerDefaults).orElse(Map.of());
+        masking = settings.laterTransforms().masking();
+        guard = installed;
     }
 
     /**
      * Prepares the kept rows and {@linkplain TaskHolds#start the holds} for a stream that is about to start. If it returns an
      * offset, the stored one is stale, and the start must be repeated with that one.
      */
-    public Optional<Map<String, ?>> start(
-            StreamSettings stream, Map<String, String> config, ContinuityGuard.Start start, boolean exactlyOnce) {
-        HoldOptions options =
-                new HoldOptions(config, guard.isPresent() && guard.get().dropIf(holds::withholds));
+    public Optional<Map<String, ?>> start(StreamSettings stream, ContinuityGuard.Start start, boolean exactlyOnce) {
+        HoldOptions options = new HoldOptions(
+                stream.options(), guard.isPresent() && guard.get().dropIf(holds::withholds));
         if (keptRows.isEmpty()) {
             DatabaseRetry retry = new DatabaseRetry(guard.flatMap(DeliveryGuard::outageWait));
-            keptRows = Optional.of(new KeptRowWriter(stream, () -> options.letterLimit(topics()), retry, disabled));
+            keptRows = Optional.of(new KeptRowWriter(stream, topics(), retry, disabled));
             routing = Optional.of(new BatchRouting(holds, keptRows.get(), options.routerInput(), exactlyOnce));
             journal = Optional.of(new RedriveJournal(stream, retry));
-            catalog = Optional.of(new ColumnCatalog(stream, config, retry));
-            maySkip = options.toleratesErrors();
+            catalog = Optional.of(new ColumnCatalog(stream, retry));
+            maySkip = stream.options().toleratesErrors();
         }
         try {
             keptRows.get().start();
-            RoutingReport.send(stream, config);
+            RoutingReport.send(stream);
             return holds.start(stream, options, this, start, exactlyOnce)
                     ? Optional.empty()
                     : Optional.of(RewoundOffset.of(stream, start.stored()));

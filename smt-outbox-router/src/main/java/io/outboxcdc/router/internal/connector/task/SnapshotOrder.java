@@ -7,10 +7,9 @@ import io.debezium.heartbeat.Heartbeat;
 import io.debezium.heartbeat.HeartbeatConnectionProvider;
 import io.debezium.heartbeat.HeartbeatErrorHandler;
 import io.debezium.pipeline.DataChangeEvent;
+import io.outboxcdc.router.internal.connector.ConnectorSettings;
 import io.outboxcdc.router.internal.connector.delivery.OrderGuard;
-import io.outboxcdc.router.internal.connector.routers.HoldOptions;
 
-import java.util.Map;
 import java.util.Optional;
 
 /**
@@ -26,8 +25,8 @@ public final class SnapshotOrder implements DebeziumHeartbeatFactory {
             HeartbeatConnectionProvider connections,
             HeartbeatErrorHandler errors,
             ChangeEventQueue<DataChangeEvent> queue) {
-        Map<String, String> settings = config.getConfig().asMap();
-        if (new HoldOptions(settings).hasRouter()) {
+        ConnectorSettings settings = ConnectorSettings.of(config.getConfig().asMap());
+        if (settings.hasRouter()) {
             OrderGuard.require(() -> queue, settings);
         }
         return Optional.empty();

@@ -1,7 +1,6 @@
 package io.outboxcdc.router.internal.connector.task;
 
 import io.debezium.config.CommonConnectorConfig;
-import io.debezium.config.Configuration;
 import io.debezium.connector.postgresql.PostgresConnectorConfig;
 import io.debezium.pipeline.ChangeEventSourceCoordinator;
 import io.debezium.pipeline.EventDispatcher;
@@ -9,6 +8,7 @@ import io.debezium.pipeline.signal.actions.SignalAction;
 import io.debezium.pipeline.signal.actions.SignalActionProvider;
 import io.debezium.pipeline.spi.Partition;
 import io.debezium.spi.schema.DataCollectionId;
+import io.outboxcdc.router.internal.connector.ConnectorSettings;
 import io.outboxcdc.router.internal.connector.continuity.StreamSettings;
 import io.outboxcdc.router.internal.connector.delivery.DisabledSafeguards;
 import io.outboxcdc.router.internal.connector.delivery.OrderGuard;
@@ -16,8 +16,6 @@ import io.outboxcdc.router.internal.connector.delivery.StockTopics;
 import io.outboxcdc.router.internal.connector.hold.ColumnCatalog;
 import io.outboxcdc.router.internal.connector.hold.DatabaseRetry;
 import io.outboxcdc.router.internal.connector.hold.KeptRowWriter;
-import io.outboxcdc.router.internal.connector.routers.HoldOptions;
-import io.outboxcdc.router.internal.link.LaterTransforms;
 import io.outboxcdc.router.internal.link.Routed;
 import io.outboxcdc.router.internal.link.TaskLink;
 import io.outboxcdc.router.internal.smt.decode.CurrentColumns;
@@ -62,7 +60,6 @@ public final class StockTaskLink implements SignalActionProvider, TaskLink {
     private static final Map<String, List<String>> SIGNAL_TABLES = new ConcurrentHashMap<>();
 
     private @Nullable StockTopics topics;
-    private boolean namesAreFinal;
 
     /** Records the signal tables of a starting task, by its topic prefix. Connect shows a transform only its own options. */
     public static void registerSignalTables(Map<String, String> connector) {
@@ -83,18 +80,18 @@ public final class StockTaskLink implements SignalActionProvider, TaskLink {
             ChangeEventSourceCoordinator<P, ?> coordinator,
             CommonConnectorConfig config) {
         if (config.getClass().getName().equals(POSTGRES_CONFIG)
-                && new HoldOptions(settings(config).asMap()).hasRouter()) {
-            OrderGuard.require(
-                    () -> DebeziumField.QUEUE.of(dispatcher), settings(config).asMap());
-            registerSignalTables(settings(config).asMap());
+                && settings(config).hasRouter()) {
+            ConnectorSettings settings = settings(config);
+            OrderGuard.require(() -> DebeziumField.QUEUE.of(dispatcher), settings);
+            registerSignalTables(settings.all());
             TASKS.values().removeIf(task -> task.get() == null);
-            Source source = new Source(config.getLogicalName(), settings(config).getString("database.dbname", ""));
+            Source source = new Source(config.getLogicalName(), settings.all().getOrDefault("database.dbname", ""));
             TASKS.put(source, new WeakReference<>(config));
             WITHOUT_KAFKA.compute(source, (same, previous) -> {
                 if (previous != null) {
                     previous.close();
                 }
-                return new HoldOptions(settings(config).asMap()).hasOtherBroker() ? Postgres.open(config) : null;
+                return settings.hasOtherBroker() ? Postgres.open(config) : null;
             });
             try (KeptRowWriter rows = Postgres.open(config)) {
                 rows.reportLimit();
@@ -133,7 +130,7 @@ public final class StockTaskLink implements SignalActionProvider, TaskLink {
     @Override
     public <R extends ConnectRecord<R>> R publish(R event, boolean expanded) {
         StockTopics opened = openTopics();
-        if (opened != null && namesAreFinal) {
+        if (opened != null) {
             opened.beforeEvent(event.topic());
         }
         return event;
@@ -154,12 +151,7 @@ public final class StockTaskLink implements SignalActionProvider, TaskLink {
 
     private @Nullable StockTopics openTopics() {
         if (topics == null) {
-            StockTopics.open().ifPresent(opened -> {
-                topics = opened;
-                HoldOptions routers = new HoldOptions(opened.settings());
-                namesAreFinal = routers.endsWithRouter();
-                opened.protectLetters(routers.letterTopics());
-            });
+            topics = StockTopics.open().orElse(null);
         }
         return topics;
     }
@@ -169,8 +161,8 @@ public final class StockTaskLink implements SignalActionProvider, TaskLink {
         // MySQL and a snapshot have no registered configuration, but the worker's task has the settings.
         return Optional.ofNullable(openTopics())
                 .map(StockTopics::settings)
-                .or(() -> task(record).map(config -> settings(config).asMap()))
-                .map(settings -> new LaterTransforms(settings).masking())
+                .or(() -> task(record).map(StockTaskLink::settings))
+                .map(settings -> settings.laterTransforms().masking())
                 .orElse(Masking.NONE);
     }
 
@@ -179,7 +171,7 @@ public final class StockTaskLink implements SignalActionProvider, TaskLink {
         // During a snapshot, the registered configuration may still be that of the previous task.
         return "r".equals(member(record.value(), "op"))
                 || task(record)
-                        .map(config -> new HoldOptions(settings(config).asMap()).toleratesErrors())
+                        .map(config -> settings(config).toleratesErrors())
                         .orElse(true);
     }
 
@@ -205,26 +197,24 @@ public final class StockTaskLink implements SignalActionProvider, TaskLink {
     }
 
     private static final class Postgres {
+
         static ColumnCatalog catalog(CommonConnectorConfig config) {
-            Configuration settings = settings(config);
-            return new ColumnCatalog(
-                    StreamSettings.of(settings, (PostgresConnectorConfig) config),
-                    settings.asMap(),
-                    new DatabaseRetry(Optional.empty()));
+            return new ColumnCatalog(stream(config), DatabaseRetry.LIMITED);
         }
 
         static KeptRowWriter open(CommonConnectorConfig config) {
-            Configuration settings = settings(config);
             return new KeptRowWriter(
-                    StreamSettings.of(settings, (PostgresConnectorConfig) config),
-                    () -> new HoldOptions(settings.asMap()).letterLimit(TopicCatalog.UNKNOWN),
-                    new DatabaseRetry(Optional.empty()),
-                    new DisabledSafeguards());
+                    stream(config), TopicCatalog.UNKNOWN, DatabaseRetry.LIMITED, new DisabledSafeguards());
+        }
+
+        @SuppressWarnings("deprecation") // as below
+        private static StreamSettings stream(CommonConnectorConfig config) {
+            return StreamSettings.of(config.getConfig(), (PostgresConnectorConfig) config);
         }
     }
 
     @SuppressWarnings("deprecation") // nothing else has the transforms' options
-    private static Configuration settings(CommonConnectorConfig config) {
-        return config.getConfig();
+    private static ConnectorSettings settings(CommonConnectorConfig config) {
+        return ConnectorSettings.of(config.getConfig().asMap());
     }
 }

@@ -1,5 +1,6 @@
 package io.outboxcdc.router.internal.connector.task;
 
+import io.outboxcdc.router.internal.connector.ConnectorSettings;
 import io.outboxcdc.router.internal.connector.acks.IdleAcks;
 import io.outboxcdc.router.internal.connector.delivery.DeliveryGuard;
 import io.outboxcdc.router.internal.connector.delivery.DeliveryMode;
@@ -10,7 +11,6 @@ import io.outboxcdc.router.internal.connector.offset.CommittedOffset;
 import io.outboxcdc.router.internal.connector.offset.EngineOffsets;
 import io.outboxcdc.router.internal.connector.offset.IdentityRecord;
 import io.outboxcdc.router.internal.connector.routers.HoldOptions;
-import io.outboxcdc.router.internal.link.LaterTransforms;
 import io.outboxcdc.router.internal.upstream.DebeziumField;
 import io.outboxcdc.sql.internal.task.AcksEntry;
 import io.outboxcdc.sql.internal.task.OffsetKey;
@@ -50,24 +50,21 @@ public final class TaskDelivery {
     public TaskDelivery(
             SourceTask task,
             SourceTaskContext context,
-            Map<String, String> config,
+            ConnectorSettings settings,
             OutboxTaskLink link,
             DisabledSafeguards disabled) {
         this.context = context;
         this.link = link;
-        link.precede(new LaterTransforms(config));
+
         engine = EngineOffsets.of(context);
-        OutboxName.in(config).ifPresent(name -> {
-            // The engine applies transforms on other threads, where the router would use another pipeline's topics.
-            if (engine.isPresent()) {
-                throw new ConfigException(OutboxName.OPTION + " needs Kafka Connect. In Debezium Server or the embedded"
-                        + " engine, set the names themselves: see docs/reference/connector-settings.md#outboxname.");
-            }
-            link.routeAs(name);
-        });
-        if (engine.isPresent() && !GuardOption.isRequired(config)) {
+        // The engine applies transforms on other threads, where the router would use another pipeline's topics.
+        if (OutboxName.in(settings.all()).isPresent() && engine.isPresent()) {
+            throw new ConfigException(OutboxName.OPTION + " needs Kafka Connect. In Debezium Server or the embedded"
+                    + " engine, set the names themselves: see docs/reference/connector-settings.md#outboxname.");
+        }
+        if (engine.isPresent() && !GuardOption.isRequired(settings)) {
             // The embedded engine has no Kafka producer to guard.
-            new HoldOptions(config).rejectInEmbeddedEngine();
+            new HoldOptions(settings, true).rejectInEmbeddedEngine();
             guard = Optional.empty();
         } else {
             labels.putAll(DeliveryMode.offsetLabels(task, context));
@@ -75,16 +72,15 @@ public final class TaskDelivery {
             if (!DebeziumField.DRIVER_STREAM.exists()) {
                 disabled.add(Safeguard.KEEPALIVES, "this version of Debezium hides the driver's stream");
             }
-            guard = DeliveryGuard.install(
-                    task, context, config, new HoldOptions(config).letterTopics(), link, disabled);
+            guard = DeliveryGuard.install(task, context, settings, link, disabled);
         }
         OffsetKey.DELIVERY_GUARD.put(labels, guard.isPresent());
         // Rely on exactly-once only with the delivery guard. Without it, a Kafka transaction can commit before its
         // offset record is sent.
         exactlyOnce = guard.filter(DeliveryGuard::isTransactional).isPresent();
-        acksPartition = AcksEntry.partition(config.getOrDefault("topic.prefix", ""));
+        acksPartition = AcksEntry.partition(settings.all().getOrDefault("topic.prefix", ""));
         acksEntry = guard.flatMap(installed -> WorkerAcksEntry.open(task, context, acksPartition));
-        guard.ifPresent(link::deliverThrough);
+        link.configure(settings, guard);
     }
 
     public Optional<DeliveryGuard> guard() {

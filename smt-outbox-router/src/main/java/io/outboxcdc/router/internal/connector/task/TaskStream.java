@@ -64,10 +64,10 @@ public final class TaskStream implements AutoCloseable {
         ContinuityGuard.Start start =
                 continuity.start(config, postgres, snapshotter, delivery::loadOffset, delivery.labels());
         StreamSettings settings = StreamSettings.of(config, postgres);
-        Optional<Map<String, ?>> rewound = link.start(settings, config.asMap(), start, delivery.isExactlyOnce());
+        Optional<Map<String, ?>> rewound = link.start(settings, start, delivery.isExactlyOnce());
         if (rewound.isPresent()) {
             start = continuity.start(config, postgres, snapshotter, rewound::get, delivery.labels());
-            link.start(settings, config.asMap(), start, delivery.isExactlyOnce());
+            link.start(settings, start, delivery.isExactlyOnce());
         }
         list = ListPublisher.start(settings, config, postgres, delivery.partition(), start);
         // Only the offset tells outboxctl how many listed rows were deleted, so later offsets repeat such a position.

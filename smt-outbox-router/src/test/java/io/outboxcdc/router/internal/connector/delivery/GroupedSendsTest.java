@@ -1,5 +1,6 @@
 package io.outboxcdc.router.internal.connector.delivery;
 
+import io.outboxcdc.router.internal.connector.ConnectorSettings;
 import io.outboxcdc.router.internal.kafka.BatchingSender;
 import io.outboxcdc.router.internal.kafka.SendWindow;
 import io.outboxcdc.router.internal.smt.topic.TopicCatalog;
@@ -220,8 +221,8 @@ class GroupedSendsTest {
                 "batch.size",
                 "262144"));
         settings.put(setting, value);
-        PartitionGrouping grouping =
-                PartitionGrouping.of(new ProducerConfig(settings), Map.of(setting, value), catalog, () -> 1);
+        PartitionGrouping grouping = PartitionGrouping.of(
+                new ProducerConfig(settings), ConnectorSettings.of(Map.of(setting, value)), catalog, () -> 1);
 
         grouping.update("events");
 

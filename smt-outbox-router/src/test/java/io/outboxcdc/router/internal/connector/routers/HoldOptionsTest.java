@@ -1,6 +1,7 @@
 package io.outboxcdc.router.internal.connector.routers;
 
 import io.outboxcdc.router.OutboxRouter;
+import io.outboxcdc.router.internal.connector.ConnectorSettings;
 import org.apache.kafka.connect.source.SourceRecord;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -40,7 +41,8 @@ class HoldOptionsTest {
                         .map(topic -> new SourceRecord(Map.of(), Map.of(), topic, null, ""))
                         .map(new HoldOptions(config).routerInput().orElseThrow()::test))
                 .containsExactly(outbox, other);
-        assertThat(new HoldOptions(config, false).problems()).hasSize(1);
+        assertThat(new HoldOptions(ConnectorSettings.of(config), false).problems())
+                .hasSize(1);
     }
 
     @ParameterizedTest
