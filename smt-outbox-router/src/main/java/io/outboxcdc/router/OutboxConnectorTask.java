@@ -17,7 +17,6 @@ import io.debezium.service.spi.ServiceRegistry;
 import io.debezium.spi.snapshot.Snapshotter;
 import io.outboxcdc.router.internal.connector.ConnectorSettings;
 import io.outboxcdc.router.internal.connector.continuity.ContinuityGuard;
-import io.outboxcdc.router.internal.connector.continuity.SlotAttachment;
 import io.outboxcdc.router.internal.connector.delivery.ChangedPlugin;
 import io.outboxcdc.router.internal.connector.delivery.DeliveryGuard;
 import io.outboxcdc.router.internal.connector.delivery.DisabledSafeguards;
@@ -151,10 +150,9 @@ public final class OutboxConnectorTask extends PostgresConnectorTask {
     }
 
     private ReplicationConnection resumable(ReplicationConnection debezium) {
-        SlotAttachment slot = continuity
-                .attachment()
+        return stream.orElseThrow()
+                .connect(debezium)
                 .orElseThrow(() -> DebeziumSupport.unsupported("connected before the continuity check"));
-        return stream.orElseThrow().connect(debezium, slot);
     }
 
     @Override

@@ -1,10 +1,13 @@
 package io.outboxcdc.router.internal.connector.continuity;
 
+import io.outboxcdc.router.internal.connector.offset.LsnTally;
 import io.outboxcdc.router.internal.connector.offset.QuietOffsets;
 import io.outboxcdc.router.internal.connector.offset.QuietRange;
 import io.outboxcdc.router.internal.connector.offset.RecordOffset;
+import io.outboxcdc.router.internal.connector.offset.ResumePoint;
 import io.outboxcdc.router.internal.connector.offset.SourceOffset;
 import io.outboxcdc.router.internal.connector.offset.StoredPosition;
+import io.outboxcdc.router.internal.smt.decode.Envelope;
 import io.outboxcdc.sql.internal.task.OffsetKey;
 import io.outboxcdc.sql.internal.task.PassedTransactions;
 import io.outboxcdc.sql.internal.task.TaskCode;
@@ -12,6 +15,7 @@ import org.apache.kafka.connect.errors.RetriableException;
 import org.apache.kafka.connect.source.SourceRecord;
 
 import java.sql.SQLException;
+import java.time.Duration;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
@@ -22,9 +26,11 @@ import java.util.concurrent.atomic.AtomicLong;
 /**
  * One replication stream whose start position was checked. Debezium streams over a different connection than the check used, and
  * after a failover that can be another server. No change is delivered and nothing is confirmed until the server is known to be
- * the same.
+ * the same. For use by the task's thread, except for {@link #confirmable} and {@link #recordPosition}.
  */
-final class CheckedStream {
+public final class CheckedStream {
+
+    private static final long SNAPSHOT_CHECK_NANOS = Duration.ofSeconds(1).toNanos();
 
     private final StreamSettings settings;
     private final SlotAttachment attachment;
@@ -33,30 +39,72 @@ final class CheckedStream {
     private final ReceiptWriter receipts;
     private final Map<String, Object> labels;
     private final AtomicLong batches = new AtomicLong();
-    private volatile long start;
+    private final DeliveredExtent extent;
+    private final LsnTally tally = new LsnTally();
+    private final Optional<ResumePoint> resumePoint;
+    private final Optional<SnapshotOverlap> overlap;
+    private final boolean snapshotting;
+    private Optional<EarlierRows> uncheckedSnapshot;
+    private boolean snapshotQueued;
+    private long checkedNanos;
+    private volatile long start; // 0 until Debezium has created the slot
     private volatile long confirmed;
     private volatile Map<String, ?> lastStored = Map.of();
     private volatile boolean verified;
 
-    /** {@code start} is 0 if Debezium is about to create the slot. */
+    /** {@code overlap} is of this stream's snapshot, if it takes one on an existing slot, or else of an earlier one. */
     CheckedStream(
-            StreamSettings settings,
             StartCheck check,
+            boolean snapshot,
+            Optional<SnapshotOverlap> overlap,
+            DeliveredExtent extent,
             ReceiptWriter receipts,
-            Map<String, Object> labels,
-            long start,
-            QuietOffsets quiet,
-            TransactionSampler sampler) {
-        this.settings = settings;
-        this.attachment = new SlotAttachment(settings, check);
-        this.quiet = quiet;
-        this.sampler = sampler;
+            Map<String, Object> labels) {
+        this.overlap = overlap;
+        this.extent = extent;
         this.receipts = receipts;
         this.labels = new ConcurrentHashMap<>(labels);
-        this.start = start;
+        settings = check.settings();
+        attachment = new SlotAttachment(check);
+        quiet = new QuietOffsets(check.resumed());
+        sampler = new TransactionSampler(check);
+        start = check.decision().position();
+        snapshotting = snapshot && start != 0;
+        uncheckedSnapshot = check.snapshotRows();
+        resumePoint = !snapshot && check.decision() instanceof Decision.Resume
+                ? ResumePoint.of(StreamLabels.removedFrom(check.stored()))
+                : Optional.empty();
     }
 
-    void verify(List<SourceRecord> records) throws SQLException {
+    /** Returns the polled records that Kafka does not have yet. */
+    public List<SourceRecord> undelivered(List<SourceRecord> polled) {
+        try {
+            checkSnapshot(polled);
+            if (snapshotting) {
+                return snapshotPart(polled, overlap.orElseThrow());
+            }
+            verify(polled);
+        } catch (SQLException e) {
+            throw ContinuityGuard.unchecked(e);
+        }
+        List<SourceRecord> records = tally.completed(polled);
+        if (resumePoint.isPresent()) {
+            records = resumePoint.get().undelivered(records);
+        }
+        if (overlap.isPresent()) {
+            records = overlap.get().unpublished(records);
+        }
+        if (verified && !records.isEmpty()) {
+            batches.incrementAndGet();
+            sampler.polled(records);
+        }
+        // Only a verified server's keepalives count.
+        records = quiet.advanced(records, start, verified ? attachment.quiet() : QuietRange.NONE, attachment.restart());
+        extent.polled(records);
+        return records;
+    }
+
+    private void verify(List<SourceRecord> records) throws SQLException {
         if (verified || records.isEmpty()) {
             return;
         }
@@ -97,27 +145,47 @@ final class CheckedStream {
         }
     }
 
-    SlotAttachment attachment() {
+    /** A row change that is not from the snapshot shows that the snapshot was empty. */
+    private void checkSnapshot(List<SourceRecord> polled) throws SQLException {
+        if (uncheckedSnapshot.isEmpty()
+                || polled.stream().noneMatch(record -> Envelope.isChange(record.valueSchema()))) {
+            return;
+        }
+        if (polled.stream().anyMatch(SnapshotOverlap::isSnapshotRow)) {
+            uncheckedSnapshot.get().requireChosenSnapshot();
+        }
+        uncheckedSnapshot = Optional.empty();
+    }
+
+    private List<SourceRecord> snapshotPart(List<SourceRecord> polled, SnapshotOverlap snapshot) throws SQLException {
+        if (snapshot.isFinished() || (snapshotQueued && polled.isEmpty())) {
+            snapshot.finish();
+            throw new RetriableException("The snapshot is complete. Reconnecting to stream from the slot's position.");
+        }
+        // On an idle database no record shows that streaming has started, so ask the server.
+        if (polled.isEmpty() && Math.abs(System.nanoTime() - checkedNanos) > SNAPSHOT_CHECK_NANOS) {
+            try (Session session = Session.plain(settings)) {
+                snapshotQueued = new ServerReader(session).isStreaming(settings.slot());
+            }
+            checkedNanos = System.nanoTime();
+        }
+        return snapshot.snapshotPart(polled);
+    }
+
+    public StreamSettings settings() {
+        return settings;
+    }
+
+    public SlotAttachment attachment() {
         return attachment;
     }
 
-    /** Moves offsets past WAL without events. Only a verified server's keepalives count. */
-    List<SourceRecord> advanced(List<SourceRecord> records) {
-        if (verified && !records.isEmpty()) {
-            batches.incrementAndGet();
-            sampler.polled(records);
-        }
-        return quiet.advanced(records, start, verified ? attachment.quiet() : QuietRange.NONE, attachment.restart());
-    }
-
-    boolean isStreaming() throws SQLException {
-        try (Session session = Session.plain(settings)) {
-            return new ServerReader(session).isStreaming(settings.slot());
-        }
+    public boolean lacksReceipt() {
+        return receipts.lacksReceipt();
     }
 
     /** The labels of the batch that was just polled. */
-    RecordOffset.Labels labels(String safeguardsOff) {
+    public RecordOffset.Labels labels(String safeguardsOff) {
         long from = start;
         Optional<PassedLabel> passed = sampler.label();
         return offset -> {
@@ -131,11 +199,11 @@ final class CheckedStream {
     }
 
     /**
-     * The offset that may be confirmed to the slot. {@code stored} is ignored unless this stream wrote it, because an earlier
-     * stream's offset can be from an abandoned timeline.
+     * The offset that may be confirmed to the slot, or empty. {@code stored} is ignored unless this stream wrote it, because an
+     * earlier stream's offset can be from an abandoned timeline.
      */
-    synchronized Map<String, ?> confirmable(Map<String, ?> stored) {
-        if (!verified) {
+    public synchronized Map<String, ?> confirmable(Map<String, ?> stored) {
+        if (!verified || stored.isEmpty()) {
             return Map.of();
         }
         if (OffsetKey.STREAM.text(stored).equals(OffsetKey.STREAM.text(labels))) {

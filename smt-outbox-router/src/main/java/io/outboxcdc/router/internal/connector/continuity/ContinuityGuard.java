@@ -5,17 +5,11 @@ import io.debezium.connector.postgresql.PostgresConnectorConfig;
 import io.debezium.spi.snapshot.Snapshotter;
 import io.outboxcdc.router.internal.connector.acks.IdleAcks;
 import io.outboxcdc.router.internal.connector.acks.LossDetector;
-import io.outboxcdc.router.internal.connector.continuity.Decision.Abandoned;
 import io.outboxcdc.router.internal.connector.continuity.Decision.Resume;
 import io.outboxcdc.router.internal.connector.continuity.Decision.StartAt;
 import io.outboxcdc.router.internal.connector.continuity.Decision.TrustSlot;
-import io.outboxcdc.router.internal.connector.offset.LsnTally;
-import io.outboxcdc.router.internal.connector.offset.QuietOffsets;
-import io.outboxcdc.router.internal.connector.offset.RecordOffset;
-import io.outboxcdc.router.internal.connector.offset.ResumePoint;
 import io.outboxcdc.router.internal.connector.offset.SourceOffset;
 import io.outboxcdc.router.internal.connector.offset.StoredPosition;
-import io.outboxcdc.router.internal.smt.decode.Envelope;
 import io.outboxcdc.sql.internal.task.ConnectorOffset;
 import io.outboxcdc.sql.internal.task.Lsn;
 import io.outboxcdc.sql.internal.task.OffsetKey;
@@ -24,36 +18,25 @@ import io.outboxcdc.sql.internal.task.SlotRow;
 import io.outboxcdc.sql.internal.task.TaskReason;
 import org.apache.kafka.connect.errors.ConnectException;
 import org.apache.kafka.connect.errors.RetriableException;
-import org.apache.kafka.connect.source.SourceRecord;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 import java.sql.SQLException;
-import java.time.Duration;
-import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.function.Supplier;
 
-/** Chooses where each stream of a task starts, and filters and labels its records accordingly. For use by the task's thread. */
+/** Chooses where each stream of a task starts, and builds its {@link CheckedStream}. For use by the task's thread. */
 public final class ContinuityGuard {
 
     private static final Logger LOG = LoggerFactory.getLogger(ContinuityGuard.class);
-    private static final long SNAPSHOT_CHECK_NANOS = Duration.ofSeconds(1).toNanos();
 
     private final DeliveredExtent extent = new DeliveredExtent();
     private volatile Optional<CheckedStream> stream = Optional.empty();
-    private Optional<ResumePoint> resumePoint = Optional.empty();
     private Optional<SnapshotOverlap> overlap = Optional.empty();
-    private Optional<EarlierRows> uncheckedSnapshot = Optional.empty();
-    private LsnTally tally = new LsnTally();
     private Optional<LossDetector> detector = Optional.empty();
     private Optional<IdleAcks.Store> acksEntry = Optional.empty();
     private boolean exactlyOnce;
-    private boolean lacksReceipt;
-    private boolean snapshotting;
-    private boolean snapshotQueued;
-    private long checkedNanos;
 
     /**
      * How Debezium is to start.
@@ -65,7 +48,35 @@ public final class ContinuityGuard {
      * @param skipsAhead whether that is after the stored offset
      */
     public record Start(
-            Map<String, ?> offset, boolean established, Map<String, ?> stored, long position, boolean skipsAhead) {}
+            Map<String, ?> offset, boolean established, Map<String, ?> stored, long position, boolean skipsAhead) {
+
+        /** {@code seeksSlot} is whether Debezium is told to advance the slot to its offset. */
+        static Start decide(StartCheck check, boolean snapshot, boolean seeksSlot) {
+            Map<String, Object> stored = StreamLabels.removedFrom(check.stored());
+            Decision decision = check.decision();
+            long position = decision.position();
+            long time = check.server().nowMicros();
+            if (decision instanceof Resume) {
+                time = StoredPosition.of(stored).orElseThrow().commitMicros();
+            } else if (decision instanceof StartAt start) {
+                time = start.commitMicros();
+            }
+            // Debezium derives source.sequence from the last commit, which a keepalive must not change for a duplicate.
+            // Advancing the slot to there would fail for a position before the slot.
+            long lastCommit = check.resumed()
+                    .filter(offset -> !seeksSlot)
+                    .map(StoredPosition::lastMessageEnd)
+                    .orElse(position);
+            long storedLsn =
+                    StoredPosition.of(stored).map(StoredPosition::commit).orElse(0L);
+            return new Start(
+                    snapshot || position == 0 ? stored : SourceOffset.startingAt(stored, position, lastCommit, time),
+                    !(decision instanceof TrustSlot),
+                    check.stored(),
+                    position,
+                    !(decision instanceof Resume) && (position == 0 || position > storedLsn));
+        }
+    }
 
     /**
      * Sets the detector for data loss in Kafka. To be called before the first start. Without a detector, the task's receipts
@@ -98,76 +109,31 @@ public final class ContinuityGuard {
         } catch (SQLException e) {
             throw unchecked(e);
         }
-        lacksReceipt = check.server().registration().isPresent()
-                && (detector.isEmpty()
-                        || check.server().standby()
-                        || !check.registry().takesReceipts());
-        StreamLabels previous = new StreamLabels(check.stored());
-        Map<String, Object> stored = previous.removed();
-        Decision decision = check.decision();
-        long position = decision.position();
-        long time = check.server().nowMicros();
-        Optional<Abandoned> abandoned = Optional.empty();
-        Optional<StoredPosition> resumed = Optional.empty();
-        if (decision instanceof Resume) {
-            resumed = StoredPosition.of(check.stored()).filter(offset -> offset.commit() == position);
-            time = StoredPosition.of(stored).orElseThrow().commitMicros();
-        } else if (decision instanceof StartAt start) {
-            time = start.commitMicros();
-            abandoned = start.abandoned();
-        }
-        report(settings, decision, abandoned);
+        report(check);
 
-        Map<String, Object> labels = previous.next(check.server(), settings, abandoned);
-        labels.putAll(otherLabels);
-        String id = OffsetKey.STREAM.text(labels);
-        extent.streamStarted(id);
-        ReceiptWriter receipts = new ReceiptWriter(
-                settings,
-                check,
-                new ReceiptJson.Author(settings.connector(), check.kafka().cluster(), exactlyOnce, id),
-                detector,
-                acksEntry,
-                Optional.ofNullable(config.getString("topic.heartbeat.name"))
-                        .filter(name -> !name.isBlank())
-                        .orElse(config.getString("topic.heartbeat.prefix", "__debezium-heartbeat") + "."));
-        TransactionSampler sampler = new TransactionSampler(settings, check);
-        stream = Optional.of(
-                new CheckedStream(settings, check, receipts, labels, position, new QuietOffsets(resumed), sampler));
+        Map<String, Object> stored = StreamLabels.removedFrom(check.stored());
         boolean unfinished = new ConnectorOffset(stored).isOfUnfinishedSnapshot() && !snapshotTaken();
         boolean snapshot = unfinished || snapshotter.shouldSnapshotData(!stored.isEmpty(), false);
         // Only an existing slot can overlap the snapshot. At position 0, Debezium creates the slot, which then begins
         // exactly at the snapshot.
-        snapshotting = snapshot && position != 0;
-        snapshotQueued = false;
-        uncheckedSnapshot = check.snapshotRows();
-        if (snapshotting) {
+        if (snapshot && check.decision().position() != 0) {
             overlap = Optional.of(new SnapshotOverlap(config.asMap()));
         }
-        tally = new LsnTally();
-        resumePoint = !snapshot && decision instanceof Resume ? ResumePoint.of(stored) : Optional.empty();
-        // Debezium derives source.sequence from the last commit, which a keepalive must not change for a duplicate. It
-        // also advances the slot to there if told to, which fails for a position before the slot.
-        long lastCommit = resumed.filter(offset -> !parsed.slotSeekToKnownOffsetOnStart())
-                .map(StoredPosition::lastMessageEnd)
-                .orElse(position);
-        long storedLsn = StoredPosition.of(stored).map(StoredPosition::commit).orElse(0L);
-        return new Start(
-                snapshot || position == 0 ? stored : SourceOffset.startingAt(stored, position, lastCommit, time),
-                !(decision instanceof TrustSlot),
-                check.stored(),
-                position,
-                !(decision instanceof Resume) && (position == 0 || position > storedLsn));
+
+        Map<String, Object> labels = StreamLabels.of(check);
+        labels.putAll(otherLabels);
+        String id = OffsetKey.STREAM.text(labels);
+        extent.streamStarted(id);
+        ReceiptJson.Author author =
+                new ReceiptJson.Author(settings.connector(), check.kafka().cluster(), exactlyOnce, id);
+        ReceiptWriter receipts = new ReceiptWriter(check, author, detector, acksEntry);
+        stream = Optional.of(new CheckedStream(check, snapshot, overlap, extent, receipts, labels));
+        return Start.decide(check, snapshot, parsed.slotSeekToKnownOffsetOnStart());
     }
 
-    /** For the replication connection of the last start; empty if Debezium has not called the check. */
-    public Optional<SlotAttachment> attachment() {
-        return stream.map(CheckedStream::attachment);
-    }
-
-    /** Whether the last start found a registered slot for which it cannot keep a receipt. */
-    public boolean lacksReceipt() {
-        return lacksReceipt;
+    /** The stream of the last start. */
+    public CheckedStream stream() {
+        return stream.orElseThrow();
     }
 
     /** Suspends retention, and returns the failure for a gap that another check has found. */
@@ -188,43 +154,6 @@ public final class ContinuityGuard {
         }
     }
 
-    /** Returns the polled records that Kafka does not have yet. */
-    public List<SourceRecord> undelivered(List<SourceRecord> polled) {
-        if (stream.isEmpty()) {
-            return polled;
-        }
-        try {
-            checkSnapshot(polled);
-            if (snapshotting) {
-                return snapshotPart(polled, overlap.orElseThrow());
-            }
-            stream.get().verify(polled);
-        } catch (SQLException e) {
-            throw unchecked(e);
-        }
-        List<SourceRecord> records = tally.completed(polled);
-        List<SourceRecord> following =
-                resumePoint.map(point -> point.undelivered(records)).orElse(records);
-        List<SourceRecord> advanced = stream.get()
-                .advanced(
-                        overlap.map(snapshot -> snapshot.unpublished(following)).orElse(following));
-        extent.polled(advanced);
-        return advanced;
-    }
-
-    /** The labels of the batch that was just polled. A task that only takes a snapshot has no stream. */
-    public RecordOffset.Labels labels(String safeguardsOff) {
-        return stream.map(checked -> checked.labels(safeguardsOff))
-                .orElse(offset -> OffsetKey.SAFEGUARDS_OFF.putUnlessEmpty(offset, safeguardsOff));
-    }
-
-    /** What may be confirmed to the slot, given the offset that Kafka has committed; empty for nothing. For any thread. */
-    public Map<String, ?> confirmable(Map<String, ?> stored) {
-        return stream.filter(checked -> !stored.isEmpty())
-                .<Map<String, ?>>map(checked -> checked.confirmable(stored))
-                .orElse(Map.of());
-    }
-
     /**
      * Records the delivered position. Call it before the slot is released: an inactive slot that is past its recorded position
      * looks advanced.
@@ -243,38 +172,20 @@ public final class ContinuityGuard {
         return overlap.filter(SnapshotOverlap::isFinished).isPresent();
     }
 
-    /** A row change that is not from the snapshot shows that the snapshot was empty. */
-    private void checkSnapshot(List<SourceRecord> polled) throws SQLException {
-        if (uncheckedSnapshot.isEmpty()
-                || polled.stream().noneMatch(record -> Envelope.isChange(record.valueSchema()))) {
-            return;
-        }
-        if (polled.stream().anyMatch(SnapshotOverlap::isSnapshotRow)) {
-            uncheckedSnapshot.get().requireChosenSnapshot();
-        }
-        uncheckedSnapshot = Optional.empty();
+    static RetriableException unchecked(SQLException cause) {
+        return new RetriableException("Cannot compare the stored offset with the server.", cause);
     }
 
-    private List<SourceRecord> snapshotPart(List<SourceRecord> polled, SnapshotOverlap snapshot) throws SQLException {
-        if (snapshot.isFinished() || (snapshotQueued && polled.isEmpty())) {
-            snapshot.finish();
-            throw new RetriableException("The snapshot is complete. Reconnecting to stream from the slot's position.");
-        }
-        // On an idle database no record shows that streaming has started, so ask the server.
-        if (polled.isEmpty() && Math.abs(System.nanoTime() - checkedNanos) > SNAPSHOT_CHECK_NANOS) {
-            snapshotQueued = stream.orElseThrow().isStreaming();
-            checkedNanos = System.nanoTime();
-        }
-        return snapshot.snapshotPart(polled);
-    }
-
-    private static void report(StreamSettings settings, Decision decision, Optional<Abandoned> abandoned) {
-        abandoned.ifPresent(range -> LOG.warn(
-                "HISTORY_DIVERGED: After a failover or restore, the server lacks WAL that was delivered between {} and {}. To list the events"
-                        + " that only Kafka has, run: {}",
-                new Lsn(range.from()),
-                new Lsn(range.to()),
-                ShellCommand.outboxctl("verify", settings.connector())));
+    private static void report(StartCheck check) {
+        StreamSettings settings = check.settings();
+        Decision decision = check.decision();
+        check.abandoned()
+                .ifPresent(range -> LOG.warn(
+                        "HISTORY_DIVERGED: After a failover or restore, the server lacks WAL that was delivered between {} and {}. To list the events"
+                                + " that only Kafka has, run: {}",
+                        new Lsn(range.from()),
+                        new Lsn(range.to()),
+                        ShellCommand.outboxctl("verify", settings.connector())));
         if (decision instanceof TrustSlot) {
             LOG.warn(
                     "Slot {} is past the stored offset. Only lsn.flush.mode=connector with the default"
@@ -283,9 +194,5 @@ public final class ContinuityGuard {
         }
         String from = decision.position() == 0 ? "its creation" : new Lsn(decision.position()).toString();
         LOG.info("Reading slot {} from {}", settings.slot(), from);
-    }
-
-    private static RetriableException unchecked(SQLException cause) {
-        return new RetriableException("Cannot compare the stored offset with the server.", cause);
     }
 }

@@ -53,14 +53,15 @@ final class ReceiptWriter {
     private boolean failing;
 
     ReceiptWriter(
-            StreamSettings settings,
             StartCheck check,
             ReceiptJson.Author author,
             Optional<LossDetector> detector,
-            Optional<IdleAcks.Store> entry,
-            String heartbeatPrefix) {
-        this.heartbeatPrefix = heartbeatPrefix;
-        this.settings = settings;
+            Optional<IdleAcks.Store> entry) {
+        settings = check.settings();
+        Map<String, String> options = settings.options().all();
+        String named = options.getOrDefault("topic.heartbeat.name", "");
+        heartbeatPrefix =
+                named.isBlank() ? options.getOrDefault("topic.heartbeat.prefix", "__debezium-heartbeat") + "." : named;
         this.check = check;
         this.author = author;
         this.detector = detector;
@@ -120,6 +121,14 @@ final class ReceiptWriter {
                 .flatMap(SlotRow::receipt)
                 .filter(receipt -> ReceiptJson.of(receipt).offset().isEmpty())
                 .isPresent();
+    }
+
+    /** Whether the slot is registered, but this stream cannot keep a receipt for it. */
+    boolean lacksReceipt() {
+        return check.server().registration().isPresent()
+                && (detector.isEmpty()
+                        || check.server().standby()
+                        || !check.registry().takesReceipts());
     }
 
     /**

@@ -41,8 +41,8 @@ public final class SlotAttachment {
     private volatile Supplier<QuietRange> quiet = () -> QuietRange.NONE;
     private volatile long restart;
 
-    SlotAttachment(StreamSettings settings, StartCheck check) {
-        this.settings = settings;
+    SlotAttachment(StartCheck check) {
+        this.settings = check.settings();
         this.server = check.server();
         this.earlierRows = check.earlierRows();
     }

@@ -25,6 +25,7 @@ import java.util.function.Supplier;
  * @param snapshotRows empty unless Debezium is to take a first snapshot
  */
 record StartCheck(
+        StreamSettings settings,
         Map<String, ?> stored,
         ServerSnapshot server,
         RegistryTables registry,
@@ -107,11 +108,17 @@ record StartCheck(
             }
             Decision decision = start.unlessListIsSkipped(awaitsList).decision();
             check = new StartCheck(
-                    start.continuity().stored(), server, registry, kafka, decision, earlierRows, snapshotRows);
+                    settings,
+                    start.continuity().stored(),
+                    server,
+                    registry,
+                    kafka,
+                    decision,
+                    earlierRows,
+                    snapshotRows);
             probed = probe.wasUsed();
         }
-        check.throwUnlessReadable(
-                settings, detector.map(LossDetector::shortfalls).orElse(""));
+        check.throwUnlessReadable(detector.map(LossDetector::shortfalls).orElse(""));
         if (check.kafka.kafka() == GapRule.Kafka.LOST) {
             // The check passed, so the slot still holds every event that Kafka lost, and they will be delivered again.
             detector.ifPresent(LossDetector::reset);
@@ -123,10 +130,21 @@ record StartCheck(
                 new ServerReader(session).releasedSlot(settings.slot());
             }
         }
+
         return check;
     }
 
-    private void throwUnlessReadable(StreamSettings settings, String shortfalls) throws SQLException {
+    /** The stored position, if the stream starts exactly there. */
+    Optional<StoredPosition> resumed() {
+        return StoredPosition.of(stored)
+                .filter(offset -> decision instanceof Decision.Resume && offset.commit() == decision.position());
+    }
+
+    Optional<Decision.Abandoned> abandoned() {
+        return decision instanceof Decision.StartAt start ? start.abandoned() : Optional.empty();
+    }
+
+    private void throwUnlessReadable(String shortfalls) throws SQLException {
         String waiting = "Waiting to read slot " + settings.slot() + ": ";
         if (decision instanceof Decision.Wait wait) {
             throw new RetriableException(wait.code().message(waiting + wait.reason() + "."));
@@ -138,7 +156,7 @@ record StartCheck(
                     waiting + "Kafka has not answered for every partition that it was delivered to.");
         }
         if (decision instanceof Fail fail) {
-            if (mayBeCopy(settings)) {
+            if (mayBeCopy()) {
                 throw failure(settings, fail);
             }
             Optional<SlotRow> registration = server.registration();
@@ -161,7 +179,7 @@ record StartCheck(
     }
 
     /** A stray copy of the connector must not disturb the pipeline's own. A loss in their Kafka cluster concerns both. */
-    private boolean mayBeCopy(StreamSettings settings) {
+    private boolean mayBeCopy() {
         boolean hasOtherReader = server.registration()
                 .flatMap(SlotRow::receipt)
                 .filter(receipt -> !receipt.connector().equals(settings.connector()))

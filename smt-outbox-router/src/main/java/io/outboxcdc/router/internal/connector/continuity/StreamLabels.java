@@ -10,8 +10,8 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.stream.Stream;
 
-/** Writes the keys that tie an offset to a server history, for the stream that follows {@code offset}. Debezium ignores them. */
-record StreamLabels(Map<String, ?> offset) {
+/** The keys that tie an offset to a server history. Debezium ignores them. */
+final class StreamLabels {
 
     private static final List<OffsetKey> ABANDONED =
             List.of(OffsetKey.ABANDONED_FROM, OffsetKey.ABANDONED_TO, OffsetKey.ABANDONED_AT);
@@ -27,16 +27,22 @@ record StreamLabels(Map<String, ?> offset) {
             OffsetKey.PASSED_XMAX);
     private static final Duration REPORTED_FOR = Duration.ofDays(7);
 
-    Map<String, Object> next(ServerSnapshot server, StreamSettings settings, Optional<Decision.Abandoned> abandoned) {
+    private StreamLabels() {}
+
+    /** The labels of the stream that follows the check. */
+    static Map<String, Object> of(StartCheck check) {
+        ServerSnapshot server = check.server();
+        Map<String, ?> offset = check.stored();
+        Optional<Decision.Abandoned> abandoned = check.abandoned();
         Map<String, Object> labels = new HashMap<>();
         OffsetKey.STREAM.put(labels, Long.toString(server.nowMicros(), Character.MAX_RADIX));
         OffsetKey.SYSTEM_ID.put(labels, server.history().systemId());
-        OffsetKey.SLOT.put(labels, settings.slot());
+        OffsetKey.SLOT.put(labels, check.settings().slot());
         // Omit a standby's timeline, which can change without ending the stream.
         if (!server.standby()) {
             OffsetKey.TIMELINE.put(labels, server.history().timeline());
         }
-        if (settings.slotMayLead()) {
+        if (check.settings().slotMayLead()) {
             OffsetKey.SLOT_MAY_LEAD.put(labels, true);
         }
         if (!new ConnectorOffset(offset).isOfAnotherSystem(server.history().systemId())) {
@@ -53,7 +59,7 @@ record StreamLabels(Map<String, ?> offset) {
         return labels;
     }
 
-    Map<String, Object> removed() {
+    static Map<String, Object> removedFrom(Map<String, ?> offset) {
         Map<String, Object> plain = new HashMap<>(offset);
         Stream.of(OF_STREAM, ABANDONED, OffsetKey.OF_KEEPALIVE)
                 .flatMap(List::stream)

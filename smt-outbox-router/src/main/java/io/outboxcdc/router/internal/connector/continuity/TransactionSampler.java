@@ -52,8 +52,8 @@ final class TransactionSampler {
     private boolean failing;
 
     /** Continues the stored label if the stream resumes exactly at its offset. */
-    TransactionSampler(StreamSettings settings, StartCheck check) {
-        this.settings = settings;
+    TransactionSampler(StartCheck check) {
+        this.settings = check.settings();
         this.server = check.server().startedAt();
         this.routing = PassedTransactions.routingOf(settings.options().all());
         this.executor =
