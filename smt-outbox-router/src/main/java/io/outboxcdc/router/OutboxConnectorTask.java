@@ -75,8 +75,7 @@ public final class OutboxConnectorTask extends PostgresConnectorTask {
         ConnectorSettings settings = ConnectorSettings.of(config.asMap());
         if (delivery.isEmpty()) {
             TaskDelivery installed = new TaskDelivery(this, context, settings, smtLink, disabled);
-            continuity.deliverTo(
-                    installed.guard().flatMap(DeliveryGuard::losses), installed.acksEntry(), installed.isExactlyOnce());
+            installed.reportTo(continuity);
             delivery = Optional.of(installed);
         }
         // Connect shows an SMT only its own options, so it looks these up in a static map.

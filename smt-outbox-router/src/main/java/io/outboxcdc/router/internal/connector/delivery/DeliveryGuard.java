@@ -1,6 +1,7 @@
 package io.outboxcdc.router.internal.connector.delivery;
 
 import io.outboxcdc.router.internal.connector.ConnectorSettings;
+import io.outboxcdc.router.internal.connector.acks.IdleAcks;
 import io.outboxcdc.router.internal.connector.acks.LossDetector;
 import io.outboxcdc.router.internal.connector.output.GuardedChain;
 import io.outboxcdc.router.internal.connector.output.OutageWait;
@@ -9,6 +10,7 @@ import io.outboxcdc.router.internal.connector.output.RejectionHistory;
 import io.outboxcdc.router.internal.link.RejectedException;
 import io.outboxcdc.router.internal.smt.topic.TopicCatalog;
 import io.outboxcdc.sql.internal.task.ConnectorDefaults;
+import io.outboxcdc.sql.internal.task.OffsetKey;
 import io.outboxcdc.sql.internal.task.Safeguard;
 import io.outboxcdc.sql.internal.task.TaskCode;
 import org.apache.kafka.clients.producer.ProducerConfig;
@@ -16,8 +18,12 @@ import org.apache.kafka.connect.source.SourceRecord;
 import org.apache.kafka.connect.source.SourceTask;
 import org.apache.kafka.connect.source.SourceTaskContext;
 import org.jspecify.annotations.Nullable;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
 
 import java.lang.reflect.InaccessibleObjectException;
+import java.util.HashMap;
+import java.util.Map;
 import java.util.Optional;
 import java.util.function.Predicate;
 
@@ -29,13 +35,33 @@ public final class DeliveryGuard {
 
     private static final OutageWait NEVER_RETRY = delay -> false;
 
+    private static final Logger LOG = LoggerFactory.getLogger(DeliveryGuard.class);
+
     private final ProducerWatch watch;
+    private final WorkerTaskAccess worker;
     private final DisabledSafeguards disabled;
     private final TaskTopics topics;
     private final Optional<OutageWait> outageWait; // suspends the task during an outage, if the runtime allows it
     private final Optional<GuardedChain> chain; // checks each record before it is sent, if needed and possible
     private boolean filters;
     private Predicate<SourceRecord> dropped = record -> false;
+
+    /**
+     * The offset entries from which tools read the delivery mode and the offset flush interval. The worker's settings decide
+     * both, and unknown values are omitted. Call it before {@link #install} replaces the producer.
+     */
+    public static Map<String, Object> offsetLabels(SourceTask task, SourceTaskContext context) {
+        Map<String, Object> labels = new HashMap<>();
+        try {
+            WorkerTaskAccess worker = WorkerTaskAccess.of(task, context);
+            OffsetKey.EXACTLY_ONCE.put(
+                    labels, worker.transactionalOffsetsTopic().isPresent());
+            OffsetKey.FLUSH_INTERVAL.put(labels, worker.offsetFlushIntervalMillis());
+        } catch (ReflectiveOperationException | RuntimeException e) {
+            LOG.info("Cannot read the worker's settings ({}), so monitoring has to assume them.", e.toString());
+        }
+        return labels;
+    }
 
     /**
      * Installs the wrappers. If this runtime prevents one and {@link GuardOption} requires the guard, it throws. Otherwise it
@@ -74,18 +100,19 @@ public final class DeliveryGuard {
             ProducerWatch watch, WorkerTaskAccess worker, RejectionHistory history, DisabledSafeguards disabled)
             throws ReflectiveOperationException {
         this.watch = watch;
+        this.worker = worker;
         this.disabled = disabled;
         if (isTransactional()) {
-            BrokerDefects.refusal(watch.admin, watch.settings).ifPresent(refusal -> {
+            watch.brokerDefect().ifPresent(refusal -> {
                 throw refusal;
             });
         }
-        outageWait = installOutageWait(worker);
+        outageWait = installOutageWait();
 
         topics = new TaskTopics(
                 watch.admin, watch.catalog, watch.settings, worker.mayCreateTopics(), outageWait.orElse(NEVER_RETRY));
         watch.repeat(topics::protectLetters);
-        chain = installChain(worker, outageWait.orElse(NEVER_RETRY), history);
+        chain = installChain(outageWait.orElse(NEVER_RETRY), history);
         try {
             ChainInstaller.addFilter(worker, this::passes);
             filters = true;
@@ -94,17 +121,19 @@ public final class DeliveryGuard {
         }
     }
 
-    private Optional<OutageWait> installOutageWait(WorkerTaskAccess worker) {
-        OutageWait wait = null;
+    private Optional<OutageWait> installOutageWait() {
         try {
-            wait = isTransactional() ? worker.committingOutageWait(watch.producer::inTransaction) : worker.outageWait();
+            return Optional.of(
+                    isTransactional()
+                            ? worker.committingOutageWait(watch.producer::inTransaction)
+                            : worker.outageWait());
         } catch (ReflectiveOperationException | RuntimeException e) {
             failOrDisable(Safeguard.OUTAGE_WAIT, e);
+            return Optional.empty();
         }
-        return Optional.ofNullable(wait);
     }
 
-    private Optional<GuardedChain> installChain(WorkerTaskAccess worker, OutageWait wait, RejectionHistory history) {
+    private Optional<GuardedChain> installChain(OutageWait wait, RejectionHistory history) {
         // The producer rejects a record that exceeds either of these limits.
         int maxBytes = (int) Math.min(
                 watch.config.getInt(ProducerConfig.MAX_REQUEST_SIZE_CONFIG),
@@ -197,6 +226,10 @@ public final class DeliveryGuard {
 
     public Optional<LossDetector> losses() {
         return watch.losses;
+    }
+
+    public Optional<IdleAcks.Store> acksEntry(Map<String, String> partition) {
+        return WorkerAcksEntry.open(worker, partition);
     }
 
     public boolean isTransactional() {

@@ -2,16 +2,20 @@ package io.outboxcdc.router.internal.connector.delivery;
 
 import io.outboxcdc.router.internal.connector.acks.LossDetector;
 import io.outboxcdc.router.internal.kafka.BatchingSender;
+import io.outboxcdc.router.internal.upstream.ConnectField;
 import org.apache.kafka.clients.producer.Callback;
 import org.apache.kafka.clients.producer.Producer;
 import org.apache.kafka.clients.producer.ProducerRecord;
 import org.apache.kafka.clients.producer.RecordMetadata;
 import org.jspecify.annotations.Nullable;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
 
 import java.lang.reflect.InvocationTargetException;
 import java.lang.reflect.Method;
 import java.lang.reflect.Proxy;
 import java.time.Duration;
+import java.util.List;
 import java.util.Optional;
 import java.util.Set;
 import java.util.concurrent.Future;
@@ -48,6 +52,8 @@ final class GuardedProducer {
             "hashCode",
             "toString");
 
+    private static final Logger LOG = LoggerFactory.getLogger(GuardedProducer.class);
+
     private final Producer<byte[], byte[]> producer;
     private final BatchingSender sender;
     private final FailStop failStop;
@@ -81,8 +87,7 @@ final class GuardedProducer {
         errors = new SendErrors(producer, transactional);
         acks = transactional ? losses.map(detector -> new TransactionAcks(detector, grouping)) : Optional.empty();
         Optional<SendRounds> rounds = transactional ? Optional.of(new SendRounds(producer, pending)) : Optional.empty();
-        grouped = new GroupedSends(
-                grouping, turns, rounds, topics -> MetadataRequests.add(producer, topics), this::dispatch);
+        grouped = new GroupedSends(grouping, turns, rounds, this::requestMetadata, this::dispatch);
     }
 
     /** A dynamic proxy, because the methods of {@link Producer} differ between Kafka versions. */
@@ -185,6 +190,23 @@ final class GuardedProducer {
 
     private boolean isOffset(ProducerRecord<byte[], byte[]> record) {
         return record.topic().equals(offsetsTopic.orElse(null));
+    }
+
+    /**
+     * Fetches the metadata of several topics in the producer's next request, where the first send to each would take two round
+     * trips. Name only topics that are about to be written, because a broker can create those that a producer asks for.
+     */
+    private void requestMetadata(List<String> topics) {
+        try {
+            Object metadata = ConnectField.PRODUCER_METADATA.of(producer);
+            for (String topic : topics) {
+                metadata.getClass()
+                        .getMethod("add", String.class, long.class)
+                        .invoke(metadata, topic, System.currentTimeMillis());
+            }
+        } catch (ReflectiveOperationException | RuntimeException e) {
+            LOG.debug("Cannot request the metadata of several topics at once: {}", e.toString());
+        }
     }
 
     /** Calls never overlap: {@link GroupedSends} locks, and offsets come only with transactions, where no timer releases. */

@@ -5,20 +5,29 @@ import io.outboxcdc.router.internal.connector.DaemonThreads;
 import io.outboxcdc.router.internal.connector.acks.KafkaLogs;
 import io.outboxcdc.router.internal.connector.acks.LossDetector;
 import io.outboxcdc.router.internal.kafka.BatchingSender;
+import io.outboxcdc.router.internal.kafka.Brokers;
 import io.outboxcdc.router.internal.kafka.KafkaTopicCatalog;
 import io.outboxcdc.router.internal.kafka.SendWindow;
+import io.outboxcdc.router.internal.upstream.ConnectField;
+import io.outboxcdc.sql.internal.task.MarkerDefect;
+import io.outboxcdc.sql.internal.task.TaskCode;
 import org.apache.kafka.clients.admin.Admin;
 import org.apache.kafka.clients.admin.AdminClientConfig;
 import org.apache.kafka.clients.producer.Producer;
 import org.apache.kafka.clients.producer.ProducerConfig;
 import org.apache.kafka.common.config.AbstractConfig;
+import org.apache.kafka.common.network.Selectable;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
 
 import java.time.Duration;
 import java.util.HashMap;
 import java.util.Map;
+import java.util.Objects;
 import java.util.Optional;
 import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
+import java.util.concurrent.ExecutionException;
 import java.util.concurrent.Executors;
 import java.util.concurrent.ScheduledExecutorService;
 import java.util.concurrent.TimeUnit;
@@ -31,6 +40,8 @@ final class ProducerWatch {
 
     private static final int ADMIN_TIMEOUT_MILLIS = 10_000;
     private static final long RELEASE_MILLIS = 250;
+
+    private static final Logger LOG = LoggerFactory.getLogger(ProducerWatch.class);
 
     /** One entry for each running task of this worker. Their number matters, because they share the heap for their batches. */
     private static final Set<ProducerWatch> RUNNING = ConcurrentHashMap.newKeySet();
@@ -52,7 +63,7 @@ final class ProducerWatch {
         config = worker.producerConfig();
         earlyOffsets = worker.earlyOffsets();
         Producer<byte[], byte[]> original = worker.producer();
-        SendBuffer.lift(original, config);
+        liftSendBuffer(original);
         admin = adminOf(config);
         // With fewer acks, an acknowledged record can be past the end that Kafka reports.
         losses = Set.of("all", "-1").contains(config.getString(ProducerConfig.ACKS_CONFIG))
@@ -85,6 +96,24 @@ final class ProducerWatch {
         return new BatchingSender(original, window, catalog, !chosen);
     }
 
+    /**
+     * Lets the operating system size the socket buffer of new connections, unless the user has chosen a size. Kafka's default of
+     * 128 kB limits the bytes per round trip.
+     */
+    private void liftSendBuffer(Producer<?, ?> original) {
+        if (config.originals().containsKey(ProducerConfig.SEND_BUFFER_CONFIG)) {
+            return;
+        }
+        try {
+            Object client = ConnectField.NETWORK_CLIENT.of(ConnectField.SENDER.of(original));
+            ConnectField.SEND_BUFFER.set(client, Selectable.USE_DEFAULT_BUFFER_SIZE);
+        } catch (ReflectiveOperationException | RuntimeException e) {
+            LOG.warn(
+                    "Cannot enlarge the send buffer in this Kafka version, which slows distant brokers: {}",
+                    e.toString());
+        }
+    }
+
     /** The producer's settings reach the same cluster as the same principal. */
     static Admin adminOf(AbstractConfig producer) {
         return Admin.create(adminSettings(producer));
@@ -108,8 +137,7 @@ final class ProducerWatch {
         if (offsetsTopic.isPresent()) {
             watchdog.execute(() -> OffsetsCompaction.enable(admin, offsetsTopic.orElseThrow()));
             // The brokers can be upgraded under a running task.
-            watchdog.scheduleWithFixedDelay(
-                    () -> BrokerDefects.refusal(admin, settings).ifPresent(producer::fail), 1, 1, TimeUnit.MINUTES);
+            watchdog.scheduleWithFixedDelay(() -> brokerDefect().ifPresent(producer::fail), 1, 1, TimeUnit.MINUTES);
             // The cluster's size and version decide whether a transaction writes to one broker after another.
             repeat(() -> producer.turns().readCluster(admin));
         } else {
@@ -125,6 +153,28 @@ final class ProducerWatch {
         long interval = StallDetector.INTERVAL.toMillis();
         watchdog.scheduleWithFixedDelay(
                 () -> detector.check().ifPresent(producer::fail), interval, interval, TimeUnit.MILLISECONDS);
+    }
+
+    /** Refuses transactions on brokers that can lose a marker. Empty also if the brokers do not answer. */
+    Optional<DeliveryException> brokerDefect() {
+        try {
+            int level = Brokers.metadataLevel(admin);
+            if (MarkerDefect.forbidsTransactions(
+                    level,
+                    Objects.toString(settings.all().get(MarkerDefect.OPTION), ""),
+                    Objects.toString(settings.all().get(MarkerDefect.ACCEPT_OPTION), ""))) {
+                return Optional.of(new DeliveryException(
+                        TaskCode.KAFKA_20734,
+                        "The brokers run Kafka %s, and this worker uses exactly-once: %s. %s"
+                                .formatted(
+                                        MarkerDefect.minorVersion(level), MarkerDefect.EFFECT, MarkerDefect.REMEDY)));
+            }
+        } catch (ExecutionException e) {
+            LOG.info("Cannot check the brokers' version for known defects: {}", e.getMessage());
+        } catch (InterruptedException e) {
+            Thread.currentThread().interrupt();
+        }
+        return Optional.empty();
     }
 
     /** Runs the action now, and then every five minutes. */

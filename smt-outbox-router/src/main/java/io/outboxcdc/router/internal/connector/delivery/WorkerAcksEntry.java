@@ -5,8 +5,6 @@ import io.outboxcdc.router.internal.upstream.ConnectField;
 import io.outboxcdc.sql.internal.task.AcksEntry;
 import org.apache.kafka.clients.producer.ProducerRecord;
 import org.apache.kafka.connect.errors.ConnectException;
-import org.apache.kafka.connect.source.SourceTask;
-import org.apache.kafka.connect.source.SourceTaskContext;
 import org.apache.kafka.connect.storage.OffsetStorageReader;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -18,19 +16,18 @@ import java.util.Objects;
 import java.util.Optional;
 
 /** Stores the {@link AcksEntry} through the worker's offset writer, because Connect's API stores an offset only with a record. */
-public record WorkerAcksEntry(Object writer, Method submit, OffsetStorageReader reader, Map<String, String> partition)
+record WorkerAcksEntry(Object writer, Method submit, OffsetStorageReader reader, Map<String, String> partition)
         implements IdleAcks.Store {
 
     private static final Logger LOG = LoggerFactory.getLogger(WorkerAcksEntry.class);
 
     /** Empty if this runtime has other internals, which only makes the offsets larger. */
-    public static Optional<IdleAcks.Store> open(
-            SourceTask task, SourceTaskContext context, Map<String, String> partition) {
+    static Optional<IdleAcks.Store> open(WorkerTaskAccess worker, Map<String, String> partition) {
         try {
-            Object writer = ConnectField.OFFSET_WRITER.of(
-                    WorkerTaskAccess.of(task, context).workerTask());
+            Object writer = ConnectField.OFFSET_WRITER.of(worker.workerTask());
             Method submit = writer.getClass().getMethod("offset", Map.class, Map.class);
-            return Optional.of(new WorkerAcksEntry(writer, submit, context.offsetStorageReader(), partition));
+            return Optional.of(
+                    new WorkerAcksEntry(writer, submit, worker.context().offsetStorageReader(), partition));
         } catch (ReflectiveOperationException | RuntimeException e) {
             LOG.warn(
                     "Cannot access the worker's offset writer ({}). Without a receipt, each offset lists all partitions.",

@@ -18,8 +18,10 @@ import org.jspecify.annotations.Nullable;
 import java.sql.SQLException;
 import java.time.Duration;
 import java.util.ArrayList;
+import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
+import java.util.Set;
 import java.util.stream.Collectors;
 
 /**
@@ -144,6 +146,23 @@ public final class KeptRowWriter implements AutoCloseable {
             // The cause makes Debezium reconnect.
             throw new RetriableException("Cannot report the size limit of dead letters to retention.", e);
         }
+    }
+
+    /** How many of these events are in {@code <outbox>_dead_letter}, where a redrive commits all ids before it reinserts any row. */
+    public int countRedriven(List<Object> eventIds) {
+        List<String> ids = eventIds.stream().map(Aggregate::text).toList();
+        return retry.call("look up redriven events", () -> {
+            Set<String> listed = new HashSet<>();
+            try (Session own = Session.plain(settings)) {
+                for (StoredTable outbox : OutboxObjects.withJournal(own, settings)) {
+                    listed.addAll(own.list(
+                            "SELECT event_id FROM " + outbox.sql() + " WHERE event_id = ANY (?::text[])",
+                            row -> row.getString(1),
+                            (Object) ids.toArray(String[]::new)));
+                }
+            }
+            return (int) ids.stream().filter(listed::contains).count();
+        });
     }
 
     @Override

@@ -10,7 +10,6 @@ import io.outboxcdc.router.internal.connector.hold.BatchRouting;
 import io.outboxcdc.router.internal.connector.hold.ColumnCatalog;
 import io.outboxcdc.router.internal.connector.hold.DatabaseRetry;
 import io.outboxcdc.router.internal.connector.hold.KeptRowWriter;
-import io.outboxcdc.router.internal.connector.hold.RedriveJournal;
 import io.outboxcdc.router.internal.connector.hold.RoutingReport;
 import io.outboxcdc.router.internal.connector.hold.TaskHolds;
 import io.outboxcdc.router.internal.connector.output.RejectionHistory;
@@ -42,16 +41,16 @@ import java.util.function.Function;
  */
 public final class OutboxTaskLink implements TaskLink, RejectionHistory {
 
+    /** Exists from the first stream on. A task that only takes a snapshot has none. */
+    private record Database(KeptRowWriter rows, BatchRouting routing, ColumnCatalog catalog) {}
+
     private final DisabledSafeguards disabled;
     private final TaskHolds holds = new TaskHolds();
     private Optional<DeliveryGuard> guard = Optional.empty();
     private Map<String, String> routerDefaults = Map.of();
     private boolean maySkip = true;
     private Masking masking = Masking.NONE;
-    private Optional<ColumnCatalog> catalog = Optional.empty();
-    private Optional<RedriveJournal> journal = Optional.empty();
-    private Optional<KeptRowWriter> keptRows = Optional.empty();
-    private Optional<BatchRouting> routing = Optional.empty();
+    private @Nullable Database database;
 
     public OutboxTaskLink(DisabledSafeguards disabled) {
         this.disabled = disabled;
@@ -72,16 +71,15 @@ public final class OutboxTaskLink implements TaskLink, RejectionHistory {
     public Optional<Map<String, ?>> start(StreamSettings stream, ContinuityGuard.Start start, boolean exactlyOnce) {
         HoldOptions options = new HoldOptions(
                 stream.options(), guard.isPresent() && guard.get().dropIf(holds::withholds));
-        if (keptRows.isEmpty()) {
+        if (database == null) {
             DatabaseRetry retry = new DatabaseRetry(guard.flatMap(DeliveryGuard::outageWait));
-            keptRows = Optional.of(new KeptRowWriter(stream, topics(), retry, disabled));
-            routing = Optional.of(new BatchRouting(holds, keptRows.get(), options.routerInput(), exactlyOnce));
-            journal = Optional.of(new RedriveJournal(stream, retry));
-            catalog = Optional.of(new ColumnCatalog(stream, retry));
+            KeptRowWriter rows = new KeptRowWriter(stream, topics(), retry, disabled);
+            BatchRouting routing = new BatchRouting(holds, rows, options.routerInput(), exactlyOnce);
+            database = new Database(rows, routing, new ColumnCatalog(stream, retry));
             maySkip = stream.options().toleratesErrors();
         }
         try {
-            keptRows.get().start();
+            database.rows.start();
             RoutingReport.send(stream);
             return holds.start(stream, options, this, start, exactlyOnce)
                     ? Optional.empty()
@@ -93,10 +91,13 @@ public final class OutboxTaskLink implements TaskLink, RejectionHistory {
 
     public List<SourceRecord> poll(TaskHolds.Source source) throws InterruptedException {
         TaskThread.bind(this);
-        keptRows.ifPresent(KeptRowWriter::beforePoll);
+        if (database == null) {
+            return source.read();
+        }
+        database.rows.beforePoll();
         try {
             List<SourceRecord> records = holds.poll(source);
-            routing.ifPresent(batch -> batch.offer(records));
+            database.routing.offer(records);
             return records;
         } catch (SQLException e) {
             throw TaskHolds.failure(e);
@@ -111,13 +112,17 @@ public final class OutboxTaskLink implements TaskLink, RejectionHistory {
     /** As {@link #committed}, on the task's thread, for a Kafka transaction. */
     public void transactionCommitted(Map<String, ?> offset) {
         committed(offset);
-        keptRows.ifPresent(KeptRowWriter::kafkaCommitted);
+        if (database != null) {
+            database.rows.kafkaCommitted();
+        }
     }
 
     public void stop() {
         TaskThread.unbind();
         holds.stop();
-        keptRows.ifPresent(KeptRowWriter::close);
+        if (database != null) {
+            database.rows.close();
+        }
     }
 
     @Override
@@ -148,8 +153,8 @@ public final class OutboxTaskLink implements TaskLink, RejectionHistory {
 
     @Override
     public Routed route(ConnectRecord<?> change, Function<ConnectRecord<?>, Routed> router) {
-        return routing.isPresent()
-                ? routing.get().route((SourceRecord) change, router)
+        return database != null
+                ? database.routing.route((SourceRecord) change, router)
                 : TaskLink.super.route(change, router);
     }
 
@@ -176,7 +181,7 @@ public final class OutboxTaskLink implements TaskLink, RejectionHistory {
 
     @Override
     public Optional<CurrentColumns> columns(ConnectRecord<?> record, TableName table) {
-        return catalog.flatMap(found -> found.read(table));
+        return database == null ? Optional.empty() : database.catalog.read(table);
     }
 
     @Override
@@ -191,6 +196,6 @@ public final class OutboxTaskLink implements TaskLink, RejectionHistory {
 
     @Override
     public int countRedriven(List<Object> eventIds) {
-        return journal.map(found -> found.countListed(eventIds)).orElse(0);
+        return database == null ? 0 : database.rows.countRedriven(eventIds);
     }
 }

@@ -1,12 +1,10 @@
 package io.outboxcdc.router.internal.connector.task;
 
 import io.outboxcdc.router.internal.connector.ConnectorSettings;
-import io.outboxcdc.router.internal.connector.acks.IdleAcks;
+import io.outboxcdc.router.internal.connector.continuity.ContinuityGuard;
 import io.outboxcdc.router.internal.connector.delivery.DeliveryGuard;
-import io.outboxcdc.router.internal.connector.delivery.DeliveryMode;
 import io.outboxcdc.router.internal.connector.delivery.DisabledSafeguards;
 import io.outboxcdc.router.internal.connector.delivery.GuardOption;
-import io.outboxcdc.router.internal.connector.delivery.WorkerAcksEntry;
 import io.outboxcdc.router.internal.connector.offset.CommittedOffset;
 import io.outboxcdc.router.internal.connector.offset.EngineOffsets;
 import io.outboxcdc.router.internal.connector.offset.IdentityRecord;
@@ -41,7 +39,6 @@ public final class TaskDelivery {
     private final Optional<EngineOffsets> engine;
     private final Optional<DeliveryGuard> guard;
     private final Map<String, String> acksPartition;
-    private final Optional<IdleAcks.Store> acksEntry;
     private final boolean exactlyOnce;
     private final Map<String, Object> labels = new HashMap<>();
     private final CommittedOffset committed = new CommittedOffset();
@@ -67,7 +64,7 @@ public final class TaskDelivery {
             new HoldOptions(settings, true).rejectInEmbeddedEngine();
             guard = Optional.empty();
         } else {
-            labels.putAll(DeliveryMode.offsetLabels(task, context));
+            labels.putAll(DeliveryGuard.offsetLabels(task, context));
             OffsetKey.KEEPALIVES.put(labels, DebeziumField.DRIVER_STREAM.exists());
             if (!DebeziumField.DRIVER_STREAM.exists()) {
                 disabled.add(Safeguard.KEEPALIVES, "this version of Debezium hides the driver's stream");
@@ -79,7 +76,7 @@ public final class TaskDelivery {
         // offset record is sent.
         exactlyOnce = guard.filter(DeliveryGuard::isTransactional).isPresent();
         acksPartition = AcksEntry.partition(settings.all().getOrDefault("topic.prefix", ""));
-        acksEntry = guard.flatMap(installed -> WorkerAcksEntry.open(task, context, acksPartition));
+
         link.configure(settings, guard);
     }
 
@@ -87,11 +84,15 @@ public final class TaskDelivery {
         return guard;
     }
 
-    public Optional<IdleAcks.Store> acksEntry() {
-        return acksEntry;
+    /** Lets the streams' receipts name what Kafka has acknowledged. */
+    public void reportTo(ContinuityGuard continuity) {
+        continuity.deliverTo(
+                guard.flatMap(DeliveryGuard::losses),
+                guard.flatMap(installed -> installed.acksEntry(acksPartition)),
+                exactlyOnce);
     }
 
-    public boolean isExactlyOnce() {
+    boolean isExactlyOnce() {
         return exactlyOnce;
     }
 
