@@ -13,8 +13,10 @@ import java.util.Comparator;
 import java.util.List;
 import java.util.Optional;
 
+import static io.outboxcdc.sql.internal.task.store.SupportingTable.RECOVERY;
 import static io.outboxcdc.sql.internal.task.store.SupportingTable.SLOT;
 import static io.outboxcdc.sql.internal.task.store.SupportingTable.SLOT_LOG;
+import static io.outboxcdc.sql.internal.task.store.SupportingTable.ownerSql;
 
 /** The {@code <outbox>_slot} tables of the captured outboxes. A team's own table has none, and older scripts lack some columns. */
 record RegistryTables(List<Registry> outboxes) {
@@ -33,6 +35,15 @@ record RegistryTables(List<Registry> outboxes) {
     private static final String OWNERS_FUNCTION = """
             SELECT FROM pg_proc, pg_class c WHERE c.oid = to_regclass(?)
                 AND (pronamespace, proname, proowner) = (relnamespace, (? || '_keep_events')::name, relowner)""";
+
+    /** A list's table belongs to the owner of a published table in its outbox's schema, so that no other role can stop the task. */
+    private static final String LIST_IS_OURS = """
+            SELECT FROM pg_class list
+            JOIN pg_proc ON (pronamespace, proname) = (list.relnamespace, (list.relname || '_open')::name)
+            JOIN pg_namespace n ON nspname = ?
+            JOIN pg_class outbox ON (outbox.relnamespace, %s) = (n.oid, list.relowner)
+            JOIN pg_publication_tables ON (pubname, schemaname, tablename) = (?, nspname, outbox.relname)
+            WHERE list.oid = to_regclass(?)""".formatted(ownerSql("outbox"));
 
     /** A registry must belong to the outbox's owner, because the connector's role must not run another role's code. */
     static RegistryTables find(Session session, StreamSettings settings) throws SQLException {
@@ -57,6 +68,18 @@ record RegistryTables(List<Registry> outboxes) {
     boolean awaitsList(Session session, String slot) throws SQLException {
         for (Registry registry : outboxes) {
             if (registry.on(session).awaitsList(slot)) {
+                return true;
+            }
+        }
+        return false;
+    }
+
+    /** Finds recovery lists without the offset that names them. For a team's own table, no registry records that one is unfinished. */
+    static boolean hasList(Session session, StreamSettings settings) throws SQLException {
+        for (StoredTable lists : OutboxStore.search(session.jdbc(), RECOVERY)) {
+            if (lists.allows("SELECT", "slot_name")
+                    && session.exists(LIST_IS_OURS, lists.outbox().schema(), settings.publication(), lists.sql())
+                    && session.exists("SELECT FROM " + lists.sql() + " WHERE slot_name = ?", settings.slot())) {
                 return true;
             }
         }

@@ -31,7 +31,7 @@ public final class RewoundOffset {
     /** The offset of a start at the slot's position. {@code stored} must have passed the start check. */
     public static Map<String, ?> of(StreamSettings settings, Map<String, ?> stored) throws SQLException {
         try (Session session = Session.plain(settings)) {
-            if (ListPosition.of(stored).isPresent() && StoredLists.anyOfSlot(session, settings)) {
+            if (ListPosition.of(stored).isPresent() && RegistryTables.hasList(session, settings)) {
                 throw ContinuityGuard.gap(
                         settings, "has an offset that a frozen worker stored while it published a recovery list");
             }

@@ -58,7 +58,7 @@ record StartCheck(
                     detector, server.registration().flatMap(SlotRow::receipt), new ConnectorOffset(stored));
             // Once the probe has read the slot, the session runs no further query.
             boolean awaitsList = registry.awaitsList(session, settings.slot())
-                    || (stored.isEmpty() && StoredLists.anyOfSlot(session, settings));
+                    || (stored.isEmpty() && RegistryTables.hasList(session, settings));
             SlotProbe probe = new SlotProbe(session, settings.slot(), settings.publication());
             Continuity continuity = new Continuity(
                     settings.connector(),

@@ -5,6 +5,7 @@ import io.outboxcdc.router.internal.smt.decode.Envelope;
 import io.outboxcdc.sql.internal.task.PassedTransactions;
 import io.outboxcdc.sql.internal.task.PassedTransactions.Bound;
 import io.outboxcdc.sql.internal.task.WalEnd;
+import org.apache.kafka.common.utils.Utils;
 import org.apache.kafka.connect.source.SourceRecord;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
@@ -123,13 +124,7 @@ final class TransactionSampler {
     }
 
     private void disconnect() {
-        try {
-            if (connected != null) {
-                connected.close();
-            }
-        } catch (SQLException e) {
-            LOG.debug("Cannot close the session that samples transactions.", e);
-        }
+        Utils.closeQuietly(connected, "session that samples transactions");
         connected = null;
     }
 

@@ -1,6 +1,8 @@
 package io.outboxcdc.router.internal.connector.delivery;
 
 import io.outboxcdc.sql.internal.task.TaskCode;
+import io.outboxcdc.sql.internal.task.TaskReason;
+import org.apache.kafka.common.config.ConfigException;
 import org.apache.kafka.connect.errors.ConnectException;
 import org.apache.kafka.connect.errors.RetriableException;
 
@@ -49,6 +51,8 @@ public final class StreamErrors {
     private static final Set<String> UNREADABLE = Set.of("22021", "22P05", "54000");
 
     private static final String UNDEFINED_OBJECT = "42704";
+
+    private static final String INSUFFICIENT_PRIVILEGE = "42501";
 
     private static final String RECOVERY = " See docs/how-to/recover-and-fail-over.md#an-unreadable-row.";
     private static final int MAX_CAUSES = 20;
@@ -143,7 +147,7 @@ public final class StreamErrors {
     /** Returns the exception to throw: the given one, a retriable one, or one that fails the task with the cause. */
     public RuntimeException classify(RuntimeException thrown) {
         Optional<RuntimeException> explained = causes(thrown)
-                .flatMap(cause -> ChangedPlugin.failure(cause).or(() -> SettingErrors.failure(cause)).stream())
+                .flatMap(cause -> ChangedPlugin.failure(cause).or(() -> missingPublication(cause)).stream())
                 .findFirst();
         if (explained.isPresent()) {
             return explained.get();
@@ -191,9 +195,30 @@ public final class StreamErrors {
         return persists(sql.getSQLState(), PATIENCE) || retriedLongEnough
                 ? new DeliveryException(
                         TaskCode.STREAM_FAILED,
-                        "Streaming failed repeatedly without progress: " + describe(sql) + ". "
-                                + SettingErrors.advice(sql))
+                        "Streaming failed repeatedly without progress: " + describe(sql) + ". " + advice(sql))
                 : error;
+    }
+
+    /** Names the setting that Debezium omits. The result has no cause, because the tools show the innermost one. */
+    private static Optional<RuntimeException> missingPublication(Throwable error) {
+        if (!String.valueOf(error.getMessage()).startsWith("Publication autocreation is disabled")) {
+            return Optional.empty();
+        }
+        return Optional.of(
+                new ConfigException(
+                        TaskReason.PUBLICATION_MISSING.addTo(
+                                "The publication in publication.name does not exist, and its autocreation"
+                                        + " is disabled. Correct publication.name, which defaults to dbz_publication, or create the publication.")));
+    }
+
+    /** What to do about an SQL error that has lasted. */
+    private static String advice(SQLException error) {
+        boolean inSnapshot = Stream.of(error.getStackTrace())
+                .anyMatch(frame -> frame.getClassName().endsWith(".RelationalSnapshotChangeEventSource"));
+        return inSnapshot && INSUFFICIENT_PRIVILEGE.equals(error.getSQLState())
+                ? "The role may not read a table for the snapshot. Set snapshot.mode, which defaults to initial, to no_data."
+                        + " If you need the snapshot, grant SELECT and restart the task."
+                : "Fix the cause and restart the task.";
     }
 
     public static boolean isOutage(SQLException error) {

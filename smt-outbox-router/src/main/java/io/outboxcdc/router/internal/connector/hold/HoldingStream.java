@@ -57,7 +57,6 @@ final class HoldingStream {
     private final int maxHeld;
     private final HoldSession session;
     private final HoldLedger ledger;
-    private final HeldPages pages;
     private final HeldAggregates held;
     private final HoldSteps steps;
     private final ReleaseTurn releaseTurn = new ReleaseTurn();
@@ -80,7 +79,7 @@ final class HoldingStream {
         reader = new ChangeReader(router, catalog);
         maxHeld = router.maxHeldAggregates();
         ledger = new HoldLedger(session, new StoredSchemas(session, router.columns()));
-        pages = new HeldPages(session, ledger.schemas());
+
         held = start.held();
         steps = new HoldSteps(start.firstStep(), start.committedStep());
     }
@@ -167,18 +166,18 @@ final class HoldingStream {
         // Takes a new step, at which redrives replace their dead letters. The ledger gives the nth released event the
         // step redriveStep + n. So does assignSteps below, provided that no step is taken in between.
         long redriveStep = steps.next();
-        HeldPages.Page page = pages.release(due, redriveStep, offsetSource);
+        HoldLedger.Page page = ledger.release(due, redriveStep, offsetSource);
         page.emptied().forEach(held::remove);
         if (page.full()) {
             due.forEach(aggregate -> held.markDue(aggregate.key()));
         }
         releaseTurn.released(page.followers().size());
         List<SourceRecord> records = assignSteps(
-                page.followers().stream().map(HeldPages.Follower::record).toList());
+                page.followers().stream().map(HoldLedger.Follower::record).toList());
         steps.markWritten();
         Map<Long, Arrival> released = new HashMap<>();
         for (int i = 0; i < records.size(); i++) {
-            HeldPages.Follower follower = page.followers().get(i);
+            HoldLedger.Follower follower = page.followers().get(i);
             if (!routerInput.test(follower.record())) {
                 throw new ConnectException(TaskCode.HOLD_UNSUPPORTED.message("Held events need a router whose predicate"
                         + " accepts the topic " + follower.record().topic() + ". Nothing is lost."));

@@ -1,6 +1,8 @@
 package io.outboxcdc.router.internal.connector.stream;
 
 import io.debezium.connector.postgresql.connection.ReplicationStream;
+import io.debezium.jdbc.JdbcConnection;
+import io.outboxcdc.router.internal.connector.DaemonThreads;
 import io.outboxcdc.router.internal.upstream.DebeziumField;
 import org.postgresql.replication.PGReplicationStream;
 import org.slf4j.Logger;
@@ -9,6 +11,9 @@ import org.slf4j.LoggerFactory;
 import java.sql.Connection;
 import java.sql.SQLException;
 import java.util.Optional;
+import java.util.concurrent.Executors;
+import java.util.concurrent.ScheduledExecutorService;
+import java.util.concurrent.TimeUnit;
 
 /**
  * Debezium's stream over one connection.
@@ -20,7 +25,48 @@ record OpenStream(
 
     private static final Logger LOG = LoggerFactory.getLogger(OpenStream.class);
 
-    static OpenStream of(ReplicationStream stream, Connection connection) {
+    /** One of Debezium's calls that start a replication stream. */
+    @FunctionalInterface
+    interface Start {
+        ReplicationStream start() throws SQLException, InterruptedException;
+    }
+
+    /**
+     * Starts a stream whose reads never time out. The driver would lower the socket timeout to the status interval, and older versions
+     * ignore a timeout inside a message and parse the rest as new messages (pgjdbc issue 3340). The start itself keeps its time limit,
+     * but that closes the connection.
+     */
+    @SuppressWarnings("FutureReturnValueIgnored") // shutdownNow cancels it
+    static OpenStream withoutReadTimeout(JdbcConnection jdbc, Start call) throws SQLException, InterruptedException {
+        Connection first = jdbc.connection(false);
+        int limitMillis = first.getNetworkTimeout();
+        first.setNetworkTimeout(Runnable::run, 0);
+        ScheduledExecutorService deadline =
+                Executors.newSingleThreadScheduledExecutor(new DaemonThreads("outbox-stream-start"));
+        ReplicationStream stream;
+        try {
+            if (limitMillis > 0) {
+                deadline.schedule(
+                        () -> {
+                            first.abort(Runnable::run);
+                            return true;
+                        },
+                        limitMillis,
+                        TimeUnit.MILLISECONDS);
+            }
+            stream = call.start();
+        } finally {
+            deadline.shutdownNow();
+        }
+        // Debezium replaces a connection that fails during the start.
+        Connection streaming = jdbc.connection(false);
+        if (!streaming.equals(first)) {
+            streaming.setNetworkTimeout(Runnable::run, 0);
+        }
+        return of(stream, streaming);
+    }
+
+    private static OpenStream of(ReplicationStream stream, Connection connection) {
         SocketWait input = SocketWait.on(connection);
         try {
             return new OpenStream(stream, connection, input, Optional.of((PGReplicationStream)

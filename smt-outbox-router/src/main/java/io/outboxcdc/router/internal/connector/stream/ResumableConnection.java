@@ -53,8 +53,8 @@ public final class ResumableConnection implements ReplicationConnection {
         return startWatched(() -> debezium.startStreaming(offset, locator));
     }
 
-    private ReplicationStream startWatched(StreamStart start) throws SQLException, InterruptedException {
-        ResumableStream stream = new ResumableStream(StreamStart.withoutReadTimeout(jdbc(), start), this::resume);
+    private ReplicationStream startWatched(OpenStream.Start start) throws SQLException, InterruptedException {
+        ResumableStream stream = new ResumableStream(OpenStream.withoutReadTimeout(jdbc(), start), this::resume);
         slot.attached(stream::quiet);
         watch = Optional.of(new StallWatch(stream, slot, acknowledged));
         watch.get().start();
@@ -71,7 +71,7 @@ public final class ResumableConnection implements ReplicationConnection {
         Connection connection = jdbc().connection(false);
         Lsn from = Lsn.valueOf(Math.max(startLsn, slot.resumePosition(connection, receivedLsn)));
         OpenStream stream =
-                StreamStart.withoutReadTimeout(jdbc(), () -> debezium.startStreaming(from, new WalPositionLocator()));
+                OpenStream.withoutReadTimeout(jdbc(), () -> debezium.startStreaming(from, new WalPositionLocator()));
         slot.requireResumed(connection, receivedLsn);
         LOG.info("Reconnected to slot {} at {}", slot.name(), from.asString());
         return stream;

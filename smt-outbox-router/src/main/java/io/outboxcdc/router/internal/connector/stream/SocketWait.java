@@ -64,7 +64,7 @@ record SocketWait(@Nullable PGStream socket) {
         } catch (SocketTimeoutException e) {
             return true;
         } finally {
-            // No read of a message may time out: see StreamStart.
+            // No read of a message may time out: see OpenStream.
             socket.setNetworkTimeout(0);
         }
     }

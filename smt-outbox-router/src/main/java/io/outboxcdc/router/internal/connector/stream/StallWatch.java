@@ -4,11 +4,13 @@ import io.outboxcdc.router.internal.connector.DaemonThreads;
 import io.outboxcdc.router.internal.connector.continuity.Session;
 import io.outboxcdc.router.internal.connector.continuity.SlotAttachment;
 import io.outboxcdc.router.internal.connector.continuity.SlotAttachment.Condition;
+import org.apache.kafka.common.utils.Utils;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 import java.sql.SQLException;
+import java.util.Optional;
 import java.util.concurrent.Executors;
 import java.util.concurrent.ScheduledExecutorService;
 import java.util.concurrent.TimeUnit;
@@ -30,6 +32,15 @@ final class StallWatch {
     private static final int SECONDS_BETWEEN_VISITS_IF_BLOCKED = 3;
     private static final String SHUTTING_DOWN = "57P03";
 
+    /** An open transaction can hold the slot back too. The server must then be allowed to stay idle. */
+    private static final int ATTEMPTS_PER_POSITION = 2;
+
+    /** The task may confirm one byte less than the end of the WAL. */
+    private static final String LAGGING_RESTART = """
+            SELECT restart_lsn - '0/0' FROM pg_replication_slots
+            WHERE slot_name = ? AND confirmed_flush_lsn - restart_lsn > pg_size_bytes(current_setting('wal_segment_size'))
+                AND CASE WHEN NOT pg_is_in_recovery() THEN pg_current_wal_flush_lsn() - confirmed_flush_lsn <= 1 END""";
+
     private final ResumableStream stream;
     private final SlotAttachment slot;
     private final LongSupplier acknowledged;
@@ -39,7 +50,8 @@ final class StallWatch {
     /** A second thread, so that a slow server cannot delay the clock. Only it uses the fields below. */
     private final ScheduledExecutorService database;
 
-    private final RetainedWal retained = new RetainedWal();
+    private long laggingRestart;
+    private int attemptsToFree;
     private boolean wasDisconnected;
     private long seconds;
 
@@ -124,19 +136,32 @@ final class StallWatch {
             }
             timer.setServerWaits(condition == Condition.OVER_LIMIT);
             if (condition == Condition.ACTIVE || condition == Condition.OVER_LIMIT) {
-                retained.free(session, slot.name());
+                freeRetainedWal(session);
             }
         }
     }
 
-    private void closeNotice() {
-        try {
-            if (stallNotice != null) {
-                stallNotice.close();
-            }
-        } catch (SQLException e) {
-            LOG.debug("Cannot close the session that announced a stall.", e);
+    /**
+     * Frees the WAL that a fully confirmed slot retains on an idle server. {@code restart_lsn} moves only to a record of running
+     * transactions, and PostgreSQL writes the next one only after some activity. An empty transaction is enough.
+     */
+    private void freeRetainedWal(Session session) throws SQLException {
+        Optional<Long> restart = session.ifAllowed(LAGGING_RESTART, row -> row.getLong(1), slot.name());
+        if (restart.isEmpty()) {
+            return;
         }
+        if (restart.get() != laggingRestart) {
+            laggingRestart = restart.get();
+            attemptsToFree = 0;
+        }
+        if (attemptsToFree < ATTEMPTS_PER_POSITION) {
+            session.execute("SELECT pg_current_xact_id()");
+            attemptsToFree++;
+        }
+    }
+
+    private void closeNotice() {
+        Utils.closeQuietly(stallNotice, "session that announced a stall");
         stallNotice = null;
     }
 }
