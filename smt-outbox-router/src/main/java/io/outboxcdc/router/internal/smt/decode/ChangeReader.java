@@ -19,6 +19,8 @@ public final class ChangeReader {
     /** A table has one schema until it is altered. Rereading old changes can add a few more. */
     private static final int SCHEMA_CACHE_SIZE = 256;
 
+    private static final int TABLE_CACHE_SIZE = 1_000;
+
     private static final Change NOT_OURS = new Change.NotOurs();
 
     /** Debezium reports an UPDATE of the primary key as a delete and an insert, and sets this header on the insert. */
@@ -26,7 +28,7 @@ public final class ChangeReader {
 
     private final Settings settings;
     private final SourceCatalog catalog;
-    private final TableFilter tables;
+    private final BoundedCache<TableName, Boolean> outboxes = new BoundedCache<>(TABLE_CACHE_SIZE);
     private final @Nullable MessageReader messages;
     private final BoundedCache<SchemaIdentity, Envelope> envelopes = new BoundedCache<>(SCHEMA_CACHE_SIZE);
     private volatile @Nullable LastSeen last;
@@ -51,7 +53,7 @@ public final class ChangeReader {
     public ChangeReader(Settings settings, SourceCatalog catalog) {
         this.catalog = catalog;
         this.settings = settings;
-        this.tables = new TableFilter(settings.tables());
+
         this.messages = settings.messagePrefix()
                 .map(prefix -> new MessageReader(prefix, settings.columns()))
                 .orElse(null);
@@ -107,7 +109,7 @@ public final class ChangeReader {
     }
 
     private boolean isOutbox(Envelope envelope, Struct change) {
-        if (tables.includesEveryTable()) {
+        if (settings.tables().isEmpty()) {
             return true;
         }
         TableName table = envelope.table(change)
@@ -115,7 +117,14 @@ public final class ChangeReader {
                         "Cannot determine the table of a change record: neither its source block nor its schema name "
                                 + change.schema().name() + " names one. Remove " + RouterOption.TABLES.key
                                 + " if only the outbox is captured."));
-        return tables.includes(table);
+        return isListed(table);
+    }
+
+    private boolean isListed(TableName table) {
+        return outboxes.get(
+                table,
+                name -> settings.tables().stream()
+                        .anyMatch(pattern -> pattern.matcher(name.toString()).matches()));
     }
 
     private Change outboxChange(ConnectRecord<?> record, Envelope envelope, Struct change) {
@@ -151,7 +160,7 @@ public final class ChangeReader {
     }
 
     private Change tombstone(ConnectRecord<?> record) {
-        if (tables.includesEveryTable()) {
+        if (settings.tables().isEmpty()) {
             return new Change.OfOutbox(DropRule.TOMBSTONE, Optional.empty());
         }
         // A tombstone has no source block; its key's schema and its topic are named after the table.
@@ -160,7 +169,7 @@ public final class ChangeReader {
         Optional<TableName> table = keyName != null && keyName.endsWith(".Key")
                 ? TableName.lastPartsOf(keyName.substring(0, keyName.length() - ".Key".length()))
                 : TableName.lastPartsOf(record.topic());
-        return table.filter(tables::includes).isPresent()
+        return table.filter(this::isListed).isPresent()
                 ? new Change.OfOutbox(DropRule.TOMBSTONE, Optional.empty())
                 : NOT_OURS;
     }

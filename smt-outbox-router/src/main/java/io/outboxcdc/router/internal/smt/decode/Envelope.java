@@ -8,34 +8,30 @@ import org.apache.kafka.connect.data.Struct;
 import org.apache.kafka.connect.errors.DataException;
 import org.jspecify.annotations.Nullable;
 
+import java.util.List;
+import java.util.Locale;
 import java.util.Optional;
 import java.util.function.Supplier;
 
 /**
- * Reads the fields of Debezium's change envelope, which it looks up once per schema. Fields that only some connectors
- * or versions write may be missing, as may the whole {@code source} block.
+ * Reads the fields of Debezium's change envelope, and looks up once per schema those that every event needs. Fields
+ * that only some connectors or versions write may be missing, as may the whole {@code source} block.
  */
 public final class Envelope {
 
     private static final String SUFFIX = ".Envelope";
 
+    private static final List<String> SIGNAL_COLUMNS = List.of("id", "type", "data");
+
     private final Column operation;
     private final @Nullable Column after;
     private final @Nullable Column capturedAt;
     private final @Nullable Column source;
-    private final @Nullable Column sourceName;
-    private final @Nullable Column sourceDatabase;
-    private final @Nullable Column sourceTime;
-    private final @Nullable Column sourceSequence;
     private final @Nullable Column sourceSchema;
     private final @Nullable Column sourceTable;
-    private final @Nullable Column sourceLsn;
-    private final @Nullable Column sourceTransaction;
-    private final @Nullable Column binlogFile;
-    private final @Nullable Column binlogOffset;
-    private final @Nullable Column binlogRow;
     private final Optional<TableName> nameInSchema;
     private final boolean message;
+    private final boolean binlog;
     private volatile @Nullable OutboxTable outbox;
     private volatile @Nullable Outdated outdated;
 
@@ -62,18 +58,12 @@ public final class Envelope {
         capturedAt = column(schema, "ts_ms");
         source = column(schema, "source");
         Schema position = source == null ? null : source.schema();
-        sourceName = column(position, "name");
-        sourceDatabase = column(position, "db");
-        sourceTime = column(position, "ts_ms");
-        sourceSequence = column(position, "sequence");
-        binlogFile = column(position, "file");
-        binlogOffset = column(position, "pos");
-        binlogRow = column(position, "row");
+
+        binlog = column(position, "file") != null;
         // MySQL has no schemas: the database qualifies a table.
-        sourceSchema = column(position, isBinlog() ? "db" : "schema");
+        sourceSchema = column(position, binlog ? "db" : "schema");
         sourceTable = column(position, "table");
-        sourceLsn = column(position, "lsn");
-        sourceTransaction = column(position, isBinlog() ? "gtid" : "txId");
+
         message = MessageReader.isMessage(schema);
         nameInSchema = message
                 ? Optional.empty()
@@ -93,34 +83,22 @@ public final class Envelope {
         return after == null ? null : (Struct) after.of(change);
     }
 
-    /** When the connector read the change, in milliseconds since 1970. */
     @Nullable
     Long capturedAt(Struct change) {
         return capturedAt != null && capturedAt.of(change) instanceof Long millis ? millis : null;
     }
 
-    /** When the change was committed, in milliseconds since 1970. */
+    /** A text of the source block; empty also if it has no characters. */
+    Optional<String> sourceText(Struct change, String name) {
+        return sourceValue(change, name) instanceof String text && !text.isEmpty()
+                ? Optional.of(text)
+                : Optional.empty();
+    }
+
     @Nullable
-    Long committedAt(Struct change) {
+    Object sourceValue(Struct change, String name) {
         Struct position = source(change);
-        return position != null && sourceTime != null && sourceTime.of(position) instanceof Long millis ? millis : null;
-    }
-
-    Optional<String> connector(Struct change) {
-        return sourceText(sourceName, change);
-    }
-
-    Optional<String> database(Struct change) {
-        return sourceText(sourceDatabase, change);
-    }
-
-    Optional<String> sequence(Struct change) {
-        return sourceText(sourceSequence, change);
-    }
-
-    private Optional<String> sourceText(@Nullable Column column, Struct change) {
-        Struct position = source(change);
-        return position == null ? Optional.empty() : Optional.ofNullable(text(column, position));
+        return position == null || position.schema().field(name) == null ? null : position.getWithoutDefault(name);
     }
 
     /** Whether this is the envelope of logical decoding messages, which belong to no table. */
@@ -136,20 +114,18 @@ public final class Envelope {
     }
 
     SourcePosition position(Struct change) {
-        Struct position = source(change);
         return new SourcePosition(
                 table(change),
-                position != null && sourceLsn != null && sourceLsn.of(position) instanceof Long lsn
+                sourceValue(change, "lsn") instanceof Long lsn
                         ? Optional.of(String.format("%X/%X", lsn >>> 32, lsn & 0xFFFF_FFFFL))
                         : Optional.empty(),
-                position == null || sourceTransaction == null
-                        ? Optional.empty()
-                        : Optional.ofNullable(sourceTransaction.of(position)).map(Object::toString));
+                Optional.ofNullable(sourceValue(change, binlog ? "gtid" : "txId"))
+                        .map(Object::toString));
     }
 
     /** Whether the changes come from MySQL or MariaDB. */
     boolean isBinlog() {
-        return binlogFile != null;
+        return binlog;
     }
 
     /**
@@ -157,14 +133,11 @@ public final class Envelope {
      * streaming starts.
      */
     Optional<BinlogPosition> binlog(Struct change) {
-        Struct position = source(change);
-        return position != null
-                        && binlogOffset != null
-                        && binlogRow != null
+        return binlog
                         && !operation(change).equals("r")
-                        && binlogOffset.of(position) instanceof Long offset
-                        && binlogRow.of(position) instanceof Integer row
-                ? sourceText(binlogFile, change).map(file -> new BinlogPosition(file, offset, row))
+                        && sourceValue(change, "pos") instanceof Long offset
+                        && sourceValue(change, "row") instanceof Integer row
+                ? sourceText(change, "file").map(file -> new BinlogPosition(file, offset, row))
                 : Optional.empty();
     }
 
@@ -195,12 +168,7 @@ public final class Envelope {
     }
 
     private boolean wasInsertedBefore(Struct change, long limit) {
-        Struct position = source(change);
-        return operation(change).equals("c")
-                && position != null
-                && sourceLsn != null
-                && sourceLsn.of(position) instanceof Long lsn
-                && lsn < limit;
+        return operation(change).equals("c") && sourceValue(change, "lsn") instanceof Long lsn && lsn < limit;
     }
 
     OutboxTable heldOutbox(
@@ -226,10 +194,19 @@ public final class Envelope {
         }
         Schema rows = after.schema();
         return table(change)
-                        .filter(name -> SignalTables.includes(
-                                catalog.signalTables(connector(change).orElse("")), name, rows))
+                        .filter(name -> isSignalTable(
+                                catalog.signalTables(sourceText(change, "name").orElse("")), name, rows))
                         .isPresent()
                 && OutboxTableReader.ifFits(rows, columns).isEmpty();
+    }
+
+    private static boolean isSignalTable(Optional<List<String>> configured, TableName table, Schema rows) {
+        if (configured.isPresent()) {
+            return configured.get().stream().anyMatch(table.toString()::equalsIgnoreCase);
+        }
+        // Guess by name and columns, because Debezium's own task reveals its configuration only after its snapshot.
+        return table.table().toLowerCase(Locale.ROOT).contains("signal")
+                && rows.fields().stream().map(Field::name).toList().equals(SIGNAL_COLUMNS);
     }
 
     private @Nullable Struct source(Struct change) {

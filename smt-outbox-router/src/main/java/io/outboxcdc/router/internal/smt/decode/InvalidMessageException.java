@@ -5,14 +5,10 @@ final class InvalidMessageException extends Exception {
 
     private static final long serialVersionUID = 1L;
 
-    private final String why;
+    final String why;
 
     InvalidMessageException(String why) {
         super(why, null, false, false);
         this.why = why;
-    }
-
-    String why() {
-        return why;
     }
 }

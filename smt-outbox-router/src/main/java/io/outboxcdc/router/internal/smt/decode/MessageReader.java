@@ -57,7 +57,7 @@ final class MessageReader {
             return Optional.of(row(content, envelope, change));
         } catch (InvalidMessageException e) {
             return Optional.of(new Change.Refused(
-                    rawContentRow(content, envelope, change), DeadLetterReason.MESSAGE_INVALID, e.why()));
+                    rawContentRow(content, envelope, change), DeadLetterReason.MESSAGE_INVALID, e.why));
         } catch (RuntimeException | StackOverflowError e) {
             return Optional.of(Change.Refused.unexpected(rawContentRow(content, envelope, change), e));
         }
@@ -68,8 +68,9 @@ final class MessageReader {
         MessageRow row = MessageRow.of(MessageMembers.of(text), columns);
         List<MessageRow.Type> types = row.types();
         Shape shape = shapes.get(types, all -> {
-            String name =
-                    envelope.connector(change).map(connector -> connector + ".").orElse("") + prefix + ".Value";
+            String name = envelope.sourceText(change, "name")
+                            .map(connector -> connector + ".")
+                            .orElse("") + prefix + ".Value";
             Schema schema = MessageRow.schema(all, name);
             return new Shape(schema, OutboxTableReader.read(schema, columns, "of messages " + prefix));
         });

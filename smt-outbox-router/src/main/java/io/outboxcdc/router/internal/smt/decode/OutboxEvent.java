@@ -19,7 +19,7 @@ import java.util.Optional;
 public record OutboxEvent(OutboxTable table, Struct row, Envelope envelope, Struct change) implements Change {
 
     public Optional<String> database() {
-        return envelope.database(change);
+        return envelope.sourceText(change, "db");
     }
 
     /** When the connector read the change, in milliseconds since 1970. */
@@ -29,17 +29,17 @@ public record OutboxEvent(OutboxTable table, Struct row, Envelope envelope, Stru
 
     /** When the change was committed, in milliseconds since 1970. */
     public @Nullable Long committedAt() {
-        return envelope.committedAt(change);
+        return envelope.sourceValue(change, "ts_ms") instanceof Long millis ? millis : null;
     }
 
     /** The connector's logical name, its {@code topic.prefix}. */
     public Optional<String> connector() {
-        return envelope.connector(change);
+        return envelope.sourceText(change, "name");
     }
 
     /** The change's position in the stream, as Debezium writes it in {@code source.sequence}. */
     public Optional<String> sequence() {
-        return envelope.sequence(change);
+        return envelope.sourceText(change, "sequence");
     }
 
     /** Whether the event came from a logical decoding message, and so has no row in a table. */

@@ -8,6 +8,7 @@ import com.fasterxml.jackson.core.JsonToken;
 import com.fasterxml.jackson.core.StreamReadConstraints;
 import io.outboxcdc.router.internal.smt.model.DeadLetterReason;
 import io.outboxcdc.router.internal.smt.model.HeaderNames;
+import org.jspecify.annotations.Nullable;
 
 import java.io.IOException;
 import java.io.UncheckedIOException;
@@ -58,6 +59,27 @@ public final class HeadersJson {
     static final Members NO_MEMBERS = new Members(List.of(), 0);
 
     private HeadersJson() {}
+
+    /**
+     * Reads the headers of one row.
+     *
+     * @param value JSON text, an hstore, or null for SQL NULL
+     */
+    public static Result ofColumn(@Nullable Object value) {
+        if (value == null) {
+            return NO_MEMBERS;
+        }
+        if (value instanceof Map<?, ?> hstore) {
+            Map<String, String> members = new LinkedHashMap<>();
+            hstore.forEach((name, text) -> {
+                if (text != null) {
+                    members.put(String.valueOf(name), String.valueOf(text));
+                }
+            });
+            return Members.of(members);
+        }
+        return read((String) value);
+    }
 
     static Result read(String text) {
         Optional<List<EventHeader>> plain = PlainHeaders.read(text);

@@ -74,7 +74,7 @@ public record RowHeaders(int dropped, boolean invalidTrace) {
             @Nullable Object headersColumn, @Nullable String spanContext, Choice.SpanFormat format) {
         Headers headers = new ConnectHeaders();
         try {
-            List<EventHeader> texts = HeadersColumn.read(headersColumn) instanceof HeadersJson.Members members
+            List<EventHeader> texts = HeadersJson.ofColumn(headersColumn) instanceof HeadersJson.Members members
                     ? members.texts().stream()
                             .filter(member -> HeaderNames.isTrace(member.name()))
                             .toList()

@@ -5,14 +5,10 @@ public final class NotExpressibleException extends Exception {
 
     private static final long serialVersionUID = 1L;
 
-    private final String why;
+    public final String why;
 
     NotExpressibleException(String why) {
         super(why, null, false, false);
         this.why = why;
-    }
-
-    public String why() {
-        return why;
     }
 }

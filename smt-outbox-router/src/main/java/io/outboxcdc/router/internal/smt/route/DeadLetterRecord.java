@@ -3,6 +3,7 @@ package io.outboxcdc.router.internal.smt.route;
 import io.outboxcdc.router.internal.smt.config.Settings;
 import io.outboxcdc.router.internal.smt.decode.Column;
 import io.outboxcdc.router.internal.smt.decode.OutboxEvent;
+import io.outboxcdc.router.internal.smt.decode.OutboxTable;
 import io.outboxcdc.router.internal.smt.decode.SourcePosition;
 import io.outboxcdc.router.internal.smt.header.EventHeader;
 import io.outboxcdc.router.internal.smt.header.RowHeaders;
@@ -29,6 +30,7 @@ import java.util.Set;
 import java.util.UUID;
 import java.util.function.ToLongFunction;
 import java.util.stream.Collectors;
+import java.util.stream.Stream;
 
 /**
  * The dead letter for an invalid row. Its broker accepts it: its topic and time are legal, and
@@ -83,7 +85,7 @@ public record DeadLetterRecord(
         BrokerMessages broker = new BrokerMessages(settings.broker());
         Headers headers = broker.letterHeaders(headers(letter, origin, maxBytes));
         long taken = RecordSize.of(headers) + RecordSize.of(key);
-        Set<Column> masked = MaskedColumns.of(event, masking);
+        Set<Column> masked = maskedColumns(event, masking);
         Set<Column> omitted = omittedColumns(event, masked, maxBytes - taken);
         String value = render(event, omitted);
         // The trace takes only the room that the row leaves. It comes in the order traceparent, tracestate, baggage.
@@ -150,6 +152,32 @@ public record DeadLetterRecord(
         event.binlog().ifPresent(position -> headers.addString(HeaderNames.SOURCE_BINLOG, position.toString()));
         source.transaction().ifPresent(transaction -> headers.addString(HeaderNames.SOURCE_TX, transaction));
         return headers;
+    }
+
+    /** The columns of a row that would reveal what a later transform hides. */
+    private static Set<Column> maskedColumns(OutboxEvent event, Masking masking) {
+        OutboxTable table = event.table();
+        Set<String> names = new HashSet<>();
+        if (masking.value()) {
+            table.used().forEach(column -> names.add(column.name()));
+            names.remove(table.key().name());
+        }
+        if (masking.key()) {
+            names.add(table.key().name());
+        }
+        table.placedHeaders().stream()
+                .filter(placed -> masking.headers().contains(placed.name()))
+                .forEach(placed -> names.add(placed.column().name()));
+        // These columns may be unreadable, so any mention of a dropped header counts.
+        Stream.concat(table.headers().stream(), table.spanContext().stream())
+                .filter(column -> masking.headers().stream().anyMatch(String.valueOf(column.of(event.row()))::contains))
+                .forEach(column -> names.add(column.name()));
+
+        List.of(table.id(), table.aggregateType(), table.eventType().orElse(table.id()))
+                .forEach(identifying -> names.remove(identifying.name()));
+        return Set.copyOf(table.used().stream()
+                .filter(column -> names.contains(column.name()) && column.of(event.row()) != null)
+                .toList());
     }
 
     private static Set<Column> omittedColumns(OutboxEvent event, Set<Column> masked, long maxBytes) {

@@ -6,8 +6,8 @@ import io.outboxcdc.router.internal.smt.config.Settings;
 import io.outboxcdc.router.internal.smt.decode.Column;
 import io.outboxcdc.router.internal.smt.decode.OutboxEvent;
 import io.outboxcdc.router.internal.smt.decode.OutboxTable;
+import io.outboxcdc.router.internal.smt.decode.PayloadEnvelope;
 import io.outboxcdc.router.internal.smt.header.EventHeader;
-import io.outboxcdc.router.internal.smt.header.HeadersColumn;
 import io.outboxcdc.router.internal.smt.header.HeadersJson;
 import io.outboxcdc.router.internal.smt.header.RowHeaders;
 import io.outboxcdc.router.internal.smt.json.JsonExpansion;
@@ -17,6 +17,7 @@ import io.outboxcdc.router.internal.smt.model.HeaderNames;
 import io.outboxcdc.router.internal.smt.topic.TopicCatalog;
 import io.outboxcdc.router.internal.smt.topic.Topics;
 import org.apache.kafka.connect.data.Schema;
+import org.apache.kafka.connect.data.Struct;
 import org.apache.kafka.connect.header.ConnectHeaders;
 import org.apache.kafka.connect.header.Headers;
 import org.jspecify.annotations.Nullable;
@@ -32,6 +33,14 @@ import java.util.stream.Stream;
 
 /** Decides whether a new outbox row becomes an event or a dead letter. Thread-safe. */
 final class EventRules {
+
+    /**
+     * A record value that the router builds from the payload: expanded JSON, an envelope around the payload, or both.
+     *
+     * @param besidePayload the estimated bytes that this adds to the payload's own size, for the size limit. They are the envelope's
+     *     other columns and the expanded JSON's schema, which JsonConverter writes into every record
+     */
+    private record StructuredValue(Schema schema, @Nullable Object value, long besidePayload) {}
 
     private final Settings settings;
     private final Clock clock;
@@ -97,7 +106,7 @@ final class EventRules {
         if (payload == null && !tombstone && settings.onNullPayload() == Choice.OnNullPayload.INVALID) {
             return deadLetter(event, DeadLetterReason.PAYLOAD_MISSING, table.payload(), "the payload is NULL");
         }
-        HeadersJson.Result members = HeadersColumn.read(event.headers());
+        HeadersJson.Result members = HeadersJson.ofColumn(event.headers());
         if (members instanceof HeadersJson.Refused refused) {
             return new Verdict.DeadLetter(
                     event, refused.reason(), table.headers().map(Column::name), refused.why());
@@ -129,7 +138,7 @@ final class EventRules {
                 value = structured.value();
                 besidePayload = structured.besidePayload();
             } catch (NotExpressibleException e) {
-                return deadLetter(event, DeadLetterReason.NOT_EXPRESSIBLE, table.payload(), e.why());
+                return deadLetter(event, DeadLetterReason.NOT_EXPRESSIBLE, table.payload(), e.why);
             }
         }
         Optional<Verdict> refused = cloudEvent == null
@@ -172,17 +181,28 @@ final class EventRules {
         return value == null && settings.stockCompatible() ? schema.defaultValue() : value;
     }
 
-    /** The stock router publishes a payload that it cannot expand as text. */
+    /** Expands a text payload if the options ask for it, then wraps it in the table's envelope, if there is one. */
     private StructuredValue structured(OutboxEvent event, @Nullable Object payload, String type)
             throws NotExpressibleException {
-        try {
-            return StructuredValue.of(event, payload, type, expansion, column -> value(event, column));
-        } catch (NotExpressibleException e) {
-            if (!settings.stockCompatible()) {
-                throw e;
+        StructuredValue inner = new StructuredValue(event.table().payload().schema(), payload, 0);
+        if (expansion != null && payload instanceof String text) {
+            try {
+                JsonExpansion.Expanded expanded = expansion.expand(text);
+                inner = new StructuredValue(expanded.schema(), expanded.value(), expanded.schemaBytes());
+            } catch (NotExpressibleException e) {
+                // The stock router publishes a payload that it cannot expand as text.
+                if (!settings.stockCompatible()) {
+                    throw e;
+                }
             }
-            return StructuredValue.of(event, payload, type, null, column -> value(event, column));
         }
+        PayloadEnvelope envelope = event.table().envelope().orElse(null);
+        if (envelope == null) {
+            return inner;
+        }
+        Struct wrapped = envelope.wrap(inner.schema, inner.value, column -> value(event, column), event.row(), type);
+        return new StructuredValue(
+                wrapped.schema(), wrapped, inner.besidePayload + PayloadEnvelope.sizeBesidePayload(wrapped));
     }
 
     private Optional<Verdict> addAttributes(

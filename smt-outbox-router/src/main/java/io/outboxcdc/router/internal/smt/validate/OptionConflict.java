@@ -177,7 +177,7 @@ record OptionConflict(Check check, Function<Map<String, Object>, Optional<String
         return regexOf(values)
                 .map(regex -> new Topics(
                         new Settings.Routing(regex, text(values, RouterOption.TOPIC_REPLACEMENT)),
-                        deadLetters(values),
+                        text(values, RouterOption.DEAD_LETTER_TOPIC),
                         TopicCatalog.UNKNOWN));
     }
 
@@ -188,10 +188,6 @@ record OptionConflict(Check check, Function<Map<String, Object>, Optional<String
         } catch (PatternSyntaxException e) {
             return Optional.empty();
         }
-    }
-
-    private static String deadLetters(Map<String, Object> values) {
-        return text(values, RouterOption.DEAD_LETTER_TOPIC);
     }
 
     private static Set<String> allowed(Map<String, Object> values) {
