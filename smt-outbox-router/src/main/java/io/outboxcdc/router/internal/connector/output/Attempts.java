@@ -4,11 +4,11 @@ import io.outboxcdc.router.internal.link.RejectedException;
 import io.outboxcdc.router.internal.smt.model.DeadLetterReason;
 import io.outboxcdc.sql.internal.task.TaskCode;
 import org.apache.kafka.connect.source.SourceRecord;
+import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 import java.time.Duration;
-import java.util.Optional;
 import java.util.function.Supplier;
 
 /**
@@ -21,14 +21,16 @@ record Attempts(OutageWait outage) {
     private static final long FIRST_DELAY_MILLIS = 250;
     private static final long MAX_DELAY_MILLIS = 5_000;
 
-    Optional<SourceRecord> apply(Stage stage, SourceRecord record) throws RejectedException {
+    /** Returns null if the transform drops the record. */
+    @Nullable
+    SourceRecord apply(Stage stage, SourceRecord record) throws RejectedException {
         return call(
                 stage.name(),
                 DeadLetterReason.TRANSFORM_FAILED,
-                () -> Optional.ofNullable(stage.step().apply(record)));
+                () -> stage.step().apply(record));
     }
 
-    <T> Optional<T> call(String step, DeadLetterReason reason, Supplier<Optional<T>> action) throws RejectedException {
+    <T> @Nullable T call(String step, DeadLetterReason reason, Supplier<@Nullable T> action) throws RejectedException {
         for (long delay = FIRST_DELAY_MILLIS; ; delay = Math.min(2 * delay, MAX_DELAY_MILLIS)) {
             try {
                 return action.get();

@@ -13,7 +13,6 @@ import org.apache.kafka.connect.storage.StringConverter;
 import org.jspecify.annotations.Nullable;
 
 import java.nio.ByteBuffer;
-import java.util.Optional;
 import java.util.function.Supplier;
 import java.util.stream.Stream;
 
@@ -28,13 +27,9 @@ record Encoder(Converters converters, Attempts attempts) {
     Encoded strict(SourceRecord record) throws RejectedException {
         RecordHeaders headers = new RecordHeaders();
         for (Header header : record.headers()) {
-            headers.add(header.key(), header(record, header).orElse(null));
+            headers.add(header.key(), header(record, header));
         }
-        return new Encoded(
-                record,
-                part(KEY, record, headers).orElse(null),
-                part(VALUE, record, headers).orElse(null),
-                headers);
+        return new Encoded(record, part(KEY, record, headers), part(VALUE, record, headers), headers);
     }
 
     /** Writes as plain text each part that its converter rejects or discards. */
@@ -53,27 +48,26 @@ record Encoder(Converters converters, Attempts attempts) {
         return new Encoded(record, bytes(record.key()), bytes(record.value()), headers);
     }
 
-    private Optional<byte[]> header(SourceRecord record, Header header) throws RejectedException {
+    private byte @Nullable [] header(SourceRecord record, Header header) throws RejectedException {
         Object value =
                 converters.header() instanceof StringConverter ? BinaryText.ofHeader(header.value()) : header.value();
         return convert(
                 "header.converter",
                 converters.header(),
-                () -> Optional.ofNullable(
-                        converters.header().fromConnectHeader(record.topic(), header.key(), header.schema(), value)));
+                () -> converters.header().fromConnectHeader(record.topic(), header.key(), header.schema(), value));
     }
 
-    private Optional<byte[]> part(String step, SourceRecord record, RecordHeaders headers) throws RejectedException {
+    private byte @Nullable [] part(String step, SourceRecord record, RecordHeaders headers) throws RejectedException {
         boolean key = step.equals(KEY);
         Converter converter = key ? converters.key() : converters.value();
         var before = headers.toArray();
         return convert(step, converter, () -> {
             try {
-                return Optional.ofNullable(converter.fromConnectData(
+                return converter.fromConnectData(
                         record.topic(),
                         headers,
                         key ? record.keySchema() : record.valueSchema(),
-                        key ? record.key() : record.value()));
+                        key ? record.key() : record.value());
             } catch (RuntimeException e) {
                 // Restore the headers, or a schema id from the failed attempt would mislabel the next one.
                 Stream.of(headers.toArray()).forEach(header -> headers.remove(header.key()));
@@ -83,7 +77,7 @@ record Encoder(Converters converters, Attempts attempts) {
         });
     }
 
-    private Optional<byte[]> convert(String step, Object converter, Supplier<Optional<byte[]>> action)
+    private byte @Nullable [] convert(String step, Object converter, Supplier<byte @Nullable []> action)
             throws RejectedException {
         return attempts.call(step, DeadLetterReason.CONVERSION_FAILED, () -> {
             Thread thread = Thread.currentThread();
@@ -99,8 +93,8 @@ record Encoder(Converters converters, Attempts attempts) {
 
     private static byte @Nullable [] orPlain(Conversion conversion, @Nullable Object data) {
         try {
-            Optional<byte[]> converted = conversion.run();
-            return converted.isPresent() ? converted.get() : bytes(data);
+            byte[] converted = conversion.run();
+            return converted != null ? converted : bytes(data);
         } catch (RejectedException e) {
             return bytes(data);
         }
@@ -117,6 +111,6 @@ record Encoder(Converters converters, Attempts attempts) {
     }
 
     private interface Conversion {
-        Optional<byte[]> run() throws RejectedException;
+        byte @Nullable [] run() throws RejectedException;
     }
 }

@@ -99,7 +99,7 @@ public final class GuardedChain implements AutoCloseable {
     private @Nullable SourceRecord transform(Stage stage, SourceRecord record, boolean heartbeat)
             throws RejectedException {
         try {
-            return encoder.attempts().apply(stage, record).orElse(null);
+            return encoder.attempts().apply(stage, record);
         } catch (RejectedException e) {
             if (heartbeat) {
                 return record;

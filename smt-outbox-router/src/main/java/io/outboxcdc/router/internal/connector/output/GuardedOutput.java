@@ -70,7 +70,7 @@ final class GuardedOutput {
     private @Nullable SourceRecord convert(SourceRecord event) throws RejectedException {
         SourceRecord record = event;
         for (Stage stage : stages) {
-            record = encoder.attempts().apply(stage, record).orElse(null);
+            record = encoder.attempts().apply(stage, record);
             if (record == null) {
                 return null;
             }
@@ -93,10 +93,8 @@ final class GuardedOutput {
 
     private SourceRecord applyOrSkip(Stage stage, SourceRecord letter) {
         try {
-            return encoder.attempts()
-                    .apply(stage, letter)
-                    .filter(OutputLimits::hasLegalTopic)
-                    .orElse(letter);
+            SourceRecord applied = encoder.attempts().apply(stage, letter);
+            return applied != null && OutputLimits.hasLegalTopic(applied) ? applied : letter;
         } catch (RejectedException e) {
             return letter;
         }
