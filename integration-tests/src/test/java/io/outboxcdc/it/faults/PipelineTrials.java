@@ -6,13 +6,15 @@ import org.junit.jupiter.params.AfterParameterizedClassInvocation;
 import org.junit.jupiter.params.BeforeParameterizedClassInvocation;
 import org.junit.jupiter.params.Parameter;
 import org.junit.jupiter.params.ParameterizedClass;
-import org.junit.jupiter.params.provider.EnumSource;
+import org.junit.jupiter.params.provider.MethodSource;
+
+import java.util.List;
 
 /** Trials that share a pipeline: all of them with one profile, and then on another pipeline with the other. */
 @Tag("faults")
 @TestInstance(TestInstance.Lifecycle.PER_CLASS)
 @ParameterizedClass
-@EnumSource(Profile.class)
+@MethodSource("profiles")
 abstract class PipelineTrials {
 
     /** Named by JUnit in the report. */
@@ -33,6 +35,11 @@ abstract class PipelineTrials {
         if (stack != null) {
             stack.close();
         }
+    }
+
+    /** Override it if the faults meet no code that depends on the delivery mode. */
+    List<Profile> profiles() {
+        return List.of(Profile.values());
     }
 
     FaultStack start() {

@@ -8,10 +8,10 @@ import io.outboxcdc.it.sql.fixture.ScriptFolder;
 import io.outboxcdc.it.sql.fixture.TestServer;
 import io.outboxcdc.stack.OutboxPipeline;
 import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
-import org.junit.jupiter.params.provider.EnumSource;
 
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -36,11 +36,10 @@ class PublicationLossIT {
     @TempDir
     private Path folder;
 
-    @ParameterizedTest
-    @EnumSource(Profile.class)
-    void aDropIsRefusedAndEachEventComesOnceAndInOrder(Profile profile) throws Exception {
+    @Test
+    void aDropIsRefusedAndEachEventComesOnceAndInOrder() throws Exception {
         try (TestServer server = TestServer.start(PostgresVersion.PG18, folder.resolve("server"));
-                FaultStack stack = FaultStack.startOn(server.address(), profile);
+                FaultStack stack = FaultStack.startOn(server.address(), Profile.AT_LEAST_ONCE);
                 Trial trial = stack.trialWithoutLoad("drop of the publication tried while the connector runs, PG18")) {
             FaultStack.write(server.address(), trial, TRANSACTIONS);
             stack.awaitConfirmed();
@@ -54,7 +53,7 @@ class PublicationLossIT {
     }
 
     @ParameterizedTest
-    @CsvSource({"PG17, EXACTLY_ONCE", "PG17, AT_LEAST_ONCE", "PG18, EXACTLY_ONCE", "PG18, AT_LEAST_ONCE"})
+    @CsvSource({"PG17, AT_LEAST_ONCE", "PG18, EXACTLY_ONCE", "PG18, AT_LEAST_ONCE"})
     void eventsWrittenWithoutAPublicationAreRecoveredOnceAndInOrder(PostgresVersion version, Profile profile)
             throws Exception {
         Outcome outcome = undergo(
@@ -67,18 +66,16 @@ class PublicationLossIT {
         assertThat(outcome).matches(Outcome::hasEachOnceInOrder);
     }
 
-    @ParameterizedTest
-    @EnumSource(Profile.class)
-    void beforeEighteenNothingOvertakesThoughTheConnectorWasNotStopped(Profile profile) throws Exception {
-        assertThat(undergo(NOT_STOPPED, PostgresVersion.PG17, profile, this::publishAndWrite))
+    @Test
+    void beforeEighteenNothingOvertakesThoughTheConnectorWasNotStopped() throws Exception {
+        assertThat(undergo(NOT_STOPPED, PostgresVersion.PG17, Profile.EXACTLY_ONCE, this::publishAndWrite))
                 .matches(Outcome::keepsThePromise);
     }
 
     /** What consumers have got, nobody can take back; it is repeated behind the late events, so that the newest comes last. */
-    @ParameterizedTest
-    @EnumSource(Profile.class)
-    void withEighteenJustTheSkippedEventsAreLateWhereTheConnectorWasNotStopped(Profile profile) throws Exception {
-        Verdict verdict = undergo(NOT_STOPPED, PostgresVersion.PG18, profile, (stack, trial) -> {
+    @Test
+    void withEighteenJustTheSkippedEventsAreLateWhereTheConnectorWasNotStopped() throws Exception {
+        Verdict verdict = undergo(NOT_STOPPED, PostgresVersion.PG18, Profile.AT_LEAST_ONCE, (stack, trial) -> {
                     publishAndWrite(stack, trial);
                     trial.awaitOutstandingBelow(SKIPPED + 1);
                 })

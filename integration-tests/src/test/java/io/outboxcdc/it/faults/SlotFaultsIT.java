@@ -15,6 +15,7 @@ import java.nio.file.Path;
 import java.sql.Connection;
 import java.sql.SQLException;
 import java.time.Duration;
+import java.util.List;
 
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
@@ -27,6 +28,12 @@ class SlotFaultsIT extends PipelineTrials {
 
     @TempDir
     private Path folder;
+
+    /** The slot changes while the connector is stopped. The tests of {@code slot recover} run with exactly-once. */
+    @Override
+    List<Profile> profiles() {
+        return List.of(Profile.AT_LEAST_ONCE);
+    }
 
     /** What somebody or something does to the slot of a connector that does not run. */
     enum Mishap {
