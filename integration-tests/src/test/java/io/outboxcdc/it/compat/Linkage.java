@@ -88,17 +88,21 @@ final class Linkage {
                 .anyMatch(member -> signature(member).equals(signature));
     }
 
-    /** The class and its supertypes; empty if it is missing. */
+    /** The class and its supertypes; empty if it is missing, or a generic supertype is. */
     private List<TypeDescription> hierarchy(String name) {
-        List<TypeDescription> found = new ArrayList<>();
         TypePool.Resolution resolution = types.describe(name.replace('/', '.'));
-        if (resolution.isResolved()) {
-            TypeDescription type = resolution.resolve();
-            found.add(type);
+        if (!resolution.isResolved()) {
+            return List.of();
+        }
+        TypeDescription type = resolution.resolve();
+        List<TypeDescription> found = new ArrayList<>(List.of(type));
+        try {
             Stream.concat(Stream.ofNullable(type.getSuperClass()), type.getInterfaces().stream())
                     .forEach(parent -> found.addAll(hierarchy(parent.asErasure().getName())));
+            return found;
+        } catch (TypePool.Resolution.NoSuchTypeException _) {
+            return List.of();
         }
-        return found;
     }
 
     private static Set<String> signatures(List<TypeDescription> owners, Predicate<MethodDescription> wanted) {
