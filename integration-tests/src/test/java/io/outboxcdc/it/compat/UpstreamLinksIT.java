@@ -24,7 +24,7 @@ import java.util.jar.JarFile;
 import static org.assertj.core.api.Assertions.assertThat;
 
 /** The jar is compiled against one Debezium and one Kafka, so only this finds a member that another supported version lacks. */
-@Tag("ci")
+@Tag("full")
 @RequiresProgram("mvn")
 class UpstreamLinksIT {
 
@@ -40,7 +40,7 @@ class UpstreamLinksIT {
             "OutboxRouter overrides no getConfigFields", "3.5",
             "internal/binlog/FailStopQueue (overrides no |needs .*QueueProvider.)(name|close).*", "3.6",
             // The task creates it only if the version accepts a queue provider.
-            "internal/connector/tuning/BatchQueue.*", "3.6",
+            "internal/connector/tuning/(StreamTuning needs .*/)?BatchQueue.*", "3.6",
             // Only a version that has these types produces a column of them.
             "internal/smt/decode/TimeFormat needs io/debezium/time/Structured.*", "3.7");
 

@@ -27,7 +27,7 @@ import static org.awaitility.Awaitility.await;
  * {@code slot recreate} compares the outbox with Kafka. It replays every missing event, and leaves no older event as
  * the last of its aggregate.
  */
-@Tag("ci")
+@Tag("full")
 class SendingAgainIT extends OnSharedPipeline {
 
     private static final String EVENTS = "outbox.event.";

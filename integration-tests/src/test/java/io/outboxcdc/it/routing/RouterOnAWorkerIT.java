@@ -40,7 +40,7 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import static org.awaitility.Awaitility.await;
 
 /** The router's options on a real worker, each in the configuration that shows it, all side by side. */
-@Tag("ci")
+@Tag("full")
 class RouterOnAWorkerIT extends OnSharedPipeline {
 
     private static final Duration AFTER_A_RESTART = Duration.ofMinutes(5);

@@ -109,7 +109,7 @@ class PrometheusRulesTest {
 
     @ParameterizedTest
     @EnumSource
-    @Tag("ci")
+    @Tag("full")
     void promtoolFindsTheRulesGoodAndItsTestsPass(Rules rules) throws Exception {
         assumePromtool();
 

@@ -45,7 +45,6 @@ class ReleasedExamplesIT {
     }
 
     @ParameterizedTest
-    @Tag("ci")
     @ValueSource(
             strings = {
                 "smt-outbox-router",
@@ -62,7 +61,6 @@ class ReleasedExamplesIT {
     }
 
     @Test
-    @Tag("ci")
     void theCurrentExamplePassesItsTests(@TempDir Path example) throws Exception {
         assertPasses(example, "cp -R \"$SOURCE\"/examples/spring-boot-orders/{pom.xml,src} .; mvn verify");
     }

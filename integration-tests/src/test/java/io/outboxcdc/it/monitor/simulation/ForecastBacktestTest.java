@@ -20,7 +20,7 @@ import java.util.List;
 import static org.assertj.core.api.Assertions.assertThat;
 
 /** Replays stalls through the monitor's engine, and writes the forecast's error to {@code target/forecast-backtest.md}. */
-@Tag("ci")
+@Tag("full")
 class ForecastBacktestTest {
 
     private static final StringBuilder TABLE = new StringBuilder(Backtest.HEADER);

@@ -24,7 +24,7 @@ import java.util.Map;
 import static org.assertj.core.api.Assertions.assertThat;
 
 /** Which rows without a record are gaps, and which need an operator. All of them stay in the replay. */
-@Tag("ci")
+@Tag("full")
 class RecoveryOfAbsentRowsIT extends EachPostgresVersion {
     private static final String INSERT = "INSERT INTO outbox (aggregate_type, aggregate_id, payload, headers) ";
 

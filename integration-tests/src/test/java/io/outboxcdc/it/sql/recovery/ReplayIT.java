@@ -20,7 +20,7 @@ import static io.outboxcdc.it.fixture.TestStacks.SOON;
 import static org.assertj.core.api.Assertions.assertThat;
 
 /** What {@code replay} puts into the slot. */
-@Tag("ci")
+@Tag("full")
 class ReplayIT extends EachPostgresVersion {
     @Test
     @Tag("smoke")

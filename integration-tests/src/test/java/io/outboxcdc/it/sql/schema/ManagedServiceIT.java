@@ -17,7 +17,7 @@ import static io.outboxcdc.it.sql.schema.SchemaCommands.schema;
 import static org.assertj.core.api.Assertions.assertThat;
 
 /** Installs on servers that imitate the restrictions of managed services. */
-@Tag("ci")
+@Tag("full")
 class ManagedServiceIT extends EachPostgresVersion {
 
     /** On Amazon RDS, a role replaces the attribute REPLICATION. */
