@@ -99,7 +99,7 @@ final class Linkage {
         try {
             Stream.concat(Stream.ofNullable(type.getSuperClass()), type.getInterfaces().stream())
                     .forEach(parent -> found.addAll(hierarchy(parent.asErasure().getName())));
-            return found;
+            return List.copyOf(found);
         } catch (TypePool.Resolution.NoSuchTypeException _) {
             return List.of();
         }
