@@ -110,7 +110,12 @@ public final class DeliveryGuard {
         outageWait = installOutageWait();
 
         topics = new TaskTopics(
-                watch.admin, watch.catalog, watch.settings, worker.mayCreateTopics(), outageWait.orElse(NEVER_RETRY));
+                watch.admin,
+                watch.catalog,
+                watch.settings,
+                worker.mayCreateTopics(),
+                outageWait.orElse(NEVER_RETRY),
+                watch.producer.pending()::created);
         watch.repeat(topics::protectLetters);
         chain = installChain(outageWait.orElse(NEVER_RETRY), history);
         try {

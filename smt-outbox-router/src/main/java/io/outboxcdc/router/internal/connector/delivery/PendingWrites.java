@@ -10,6 +10,7 @@ import java.util.concurrent.atomic.AtomicLong;
 final class PendingWrites {
 
     private final Map<String, Counter> counters = new ConcurrentHashMap<>();
+    private final Set<String> created = ConcurrentHashMap.newKeySet();
 
     static final class Counter {
 
@@ -37,6 +38,15 @@ final class PendingWrites {
     boolean hasAnswered(String topic) {
         Counter counter = counters.get(topic);
         return counter != null && counter.finished.get() > 0;
+    }
+
+    void created(String topic) {
+        created.add(topic);
+    }
+
+    /** Whether the task has created the topic, and Kafka has answered no write to it yet. */
+    boolean isNew(String topic) {
+        return created.contains(topic) && !hasAnswered(topic);
     }
 
     Set<String> topics() {

@@ -28,6 +28,9 @@ final class StallDetector {
     /** Longer than the default {@code request.timeout.ms}, after which the producer replaces a dead connection. */
     private static final int CHECKS_WHILE_AVAILABLE = checksUntil(TaskCode.TOPIC_STALLED);
 
+    /** Two minutes. */
+    private static final int CHECKS_WHILE_NEW = 24;
+
     private static final int CHECKS_BETWEEN_WARNINGS = 6;
 
     private final PendingWrites pending;
@@ -37,6 +40,7 @@ final class StallDetector {
     private final Map<String, Integer> missingFor = new TreeMap<>();
     private final Map<String, Integer> unansweredFor = new TreeMap<>();
     private int outageChecks;
+    private int newTopicChecks;
     private long answered;
     private Duration pause = Duration.ZERO;
 
@@ -66,7 +70,7 @@ final class StallDetector {
         Set<String> stalled = pending.stalled();
         // Check all topics, not only the stalled ones: a transaction waits until the previous one has ended in each of
         // its partitions.
-        TopicHealth health = stalled.isEmpty() ? new TopicHealth(Set.of(), true) : kafka.apply(pending.topics());
+        TopicHealth health = stalled.isEmpty() ? new TopicHealth(Set.of(), true) : readHealth();
         outageChecks = health.available() ? 0 : outageChecks + 1;
         if (outageChecks % CHECKS_BETWEEN_WARNINGS == 1) {
             LOG.warn("Writes to {} are waiting for unavailable Kafka brokers", stalled);
@@ -92,6 +96,13 @@ final class StallDetector {
                                     + " restart the task. Otherwise check the partition count, min.insync.replicas, max.message.bytes and quotas."));
         }
         return Optional.empty();
+    }
+
+    /** A busy broker can take long to learn of a topic that the controller has created. That counts as an outage. */
+    private TopicHealth readHealth() {
+        TopicHealth health = kafka.apply(pending.topics());
+        newTopicChecks = health.missing().stream().anyMatch(pending::isNew) ? newTopicChecks + 1 : 0;
+        return newTopicChecks > 0 && newTopicChecks <= CHECKS_WHILE_NEW ? TopicHealth.OUTAGE : health;
     }
 
     /** A broker enforces a quota by asking for a pause in its answer. After a large request, that can last minutes. */

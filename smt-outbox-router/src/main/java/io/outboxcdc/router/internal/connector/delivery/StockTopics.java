@@ -29,7 +29,8 @@ public final class StockTopics implements AutoCloseable {
         this.thread = thread;
         this.task = task;
         admin = ProducerWatch.adminOf(task.producer);
-        topics = new TaskTopics(admin, new KafkaTopicCatalog(admin, false), task.settings, task.mayCreate, task.outage);
+        topics = new TaskTopics(
+                admin, new KafkaTopicCatalog(admin, false), task.settings, task.mayCreate, task.outage, topic -> {});
         namesAreFinal = task.settings.endsWithRouter();
         topics.protectLetters();
     }

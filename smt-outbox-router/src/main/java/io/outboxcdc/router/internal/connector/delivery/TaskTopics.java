@@ -21,6 +21,7 @@ import java.util.HashSet;
 import java.util.Map;
 import java.util.Set;
 import java.util.concurrent.ExecutionException;
+import java.util.function.Consumer;
 
 /** Makes the topics that a task writes durable. The task's thread calls it, and any thread may call {@link #protectLetters}. */
 final class TaskTopics {
@@ -45,15 +46,29 @@ final class TaskTopics {
     private final Set<String> written = new HashSet<>();
     private final Map<String, Answer> answers = new HashMap<>();
 
-    /** @param mayCreate whether the worker lets connectors create topics */
+    /**
+     * @param mayCreate whether the worker lets connectors create topics
+     * @param created is told each topic whose creation Kafka has confirmed
+     */
     TaskTopics(
-            Admin admin, KafkaTopicCatalog catalog, ConnectorSettings settings, boolean mayCreate, OutageWait outage) {
+            Admin admin,
+            KafkaTopicCatalog catalog,
+            ConnectorSettings settings,
+            boolean mayCreate,
+            OutageWait outage,
+            Consumer<String> created) {
         this.catalog = catalog;
         this.settings = settings;
         this.mayCreate = mayCreate;
         this.outage = outage;
         letterTopics = settings.letterTopics();
-        creation = new TopicCreation(new TopicCreator(admin, TIMEOUT)::create, outage);
+        TopicCreator creator = new TopicCreator(admin, TIMEOUT);
+        creation = new TopicCreation(
+                plan -> {
+                    creator.create(plan);
+                    created.accept(plan.name());
+                },
+                outage);
         retention = new LetterRetention(admin, TIMEOUT);
         heartbeatTopic = StallDetector.heartbeatTopic(settings.all());
     }

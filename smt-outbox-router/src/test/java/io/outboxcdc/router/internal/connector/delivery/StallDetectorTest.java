@@ -30,6 +30,26 @@ class StallDetectorTest {
         assertThat(check(A_MINUTE).orElseThrow()).hasMessageContaining("[deleted]");
     }
 
+    @Test
+    void waitsTwoMinutesForTheBrokersToLearnOfATopicThatTheTaskHasCreated() {
+        pending.created("new");
+        pending.start("new");
+        health = new TopicHealth(Set.of("new"), true);
+
+        assertThat(check(2 * A_MINUTE)).isEmpty();
+        assertThat(check(A_MINUTE).orElseThrow()).hasMessageStartingWith("TOPIC_MISSING:");
+    }
+
+    @Test
+    void aTopicThatTheTaskHasCreatedAndWrittenIsSoonReportedWhenItIsDeleted() {
+        pending.created("deleted");
+        pending.start("deleted").finish();
+        pending.start("deleted");
+        health = new TopicHealth(Set.of("deleted"), true);
+
+        assertThat(check(4).orElseThrow()).hasMessageStartingWith("TOPIC_MISSING:");
+    }
+
     @ParameterizedTest
     @CsvSource({
         "heartbeats, false, false, false",
