@@ -35,6 +35,7 @@ import static org.awaitility.Awaitility.await;
 /**
  * Recovers outages of {@code -Drecovery.sizes} events of 240 B, beside a writer and the audit, and compares that with a stock snapshot.
  * Then it reinserts {@code -Drecovery.reinserted} events. The connector has the shipped file, and each command runs in a new JVM.
+ * {@code -Drecovery.only=true} does not time {@code verify} and {@code replay}.
  */
 @Tag("benchmark")
 class RecoveryBenchmarkIT {
@@ -119,8 +120,8 @@ class RecoveryBenchmarkIT {
             }
         }
         snapshot(size);
-        time(size, "verify --full", () -> run("verify", "--full"));
-        if (!Boolean.getBoolean("recovery.skip.replay")) {
+        if (!Boolean.getBoolean("recovery.only")) {
+            time(size, "verify --full", () -> run("verify", "--full"));
             time(size, "replay", () -> run("replay", "--since=1h", "--rate=100000", "--name=benchmark", "--yes"));
         }
     }

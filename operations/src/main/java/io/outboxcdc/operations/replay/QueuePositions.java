@@ -100,6 +100,10 @@ final class QueuePositions {
                 recorded.get().restore(connection, queue, target, order, insertOrders.get(target));
             }
         }
+    }
+
+    /** Corrects the times that would misplace a row among the others. Call {@link #restore} first. */
+    void order() throws SQLException {
         if (commitTimes) {
             Sql.execute(connection, IGNORE_OWN_TIMES.formatted(queue, OF_FIRST_COMMIT));
         }

@@ -126,6 +126,16 @@ public final class ReplayQueue {
 
     /** Like {@link #select(Function)}, with an SQL expression for the column {@code refusal}: the reason to skip a row, or NULL. */
     void select(Function<RowOrder, String> condition, Function<MappedTable, String> refusal) throws SQLException {
+        add(condition, refusal);
+        positions.order();
+    }
+
+    /** Like {@link #select(Function)}, but leaves the costly correction of the times to the next call of that method. */
+    public void addUnordered(Function<RowOrder, String> condition) throws SQLException {
+        add(condition, table -> "NULL");
+    }
+
+    private void add(Function<RowOrder, String> condition, Function<MappedTable, String> refusal) throws SQLException {
         List<String> queries = new ArrayList<>();
         for (EventTable source : sources) {
             MappedTable outbox = source.outbox();

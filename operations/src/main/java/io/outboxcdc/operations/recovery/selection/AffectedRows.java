@@ -74,6 +74,10 @@ final class AffectedRows {
                 FROM unnest(?::text[]::regclass[]) AS root LEFT JOIN pg_partition_tree(root) ON true))
             FROM (%s) AS ids""";
 
+    /** These rows are certainly absent, and much cheaper to find than all that are. */
+    private static final String WITHOUT_EVIDENCE = """
+            SELECT xact, written FROM pg_temp.surveyed WHERE own AND NOT EXISTS (SELECT FROM pg_temp.evidence WHERE id = surveyed.id)""";
+
     private static final String AFFECTED_IDS = "SELECT id FROM pg_temp.affected";
     private static final String ABSENT_IDS = "SELECT id FROM pg_temp.examined WHERE absent";
     private static final String FOLLOWING_IDS = "SELECT id FROM pg_temp.following";
@@ -107,6 +111,14 @@ final class AffectedRows {
         return earlier;
     }
 
+    /**
+     * A quick first answer of {@link #find}, which may keep more checkpoints. Beside a writer, the audit has usually stored its last
+     * ones after the first absent rows were written, and a whole comparison from them would be wasted.
+     */
+    Checkpoints narrow(Checkpoints used) throws SQLException {
+        return before(used, WITHOUT_EVIDENCE);
+    }
+
     /** Like {@link #find}, for the rows of {@link RowSurvey#addNewRows}. All of them are affected, since any may follow a gap. */
     Checkpoints findNew(Checkpoints used) throws SQLException {
         add(RowSurvey.NEW_IDS);
@@ -121,8 +133,7 @@ final class AffectedRows {
 
     /** Queues the rows with the ids of a query, or all rows if ids cannot identify them. */
     void select(ReplayQueue queue, String ids) throws SQLException {
-        boolean scan = !all && areMany(ids);
-        queue.select(order -> own.apply(order) + " AND " + among(order.table(), ids, scan));
+        queue.select(ownAmong(ids));
         queue.analyze();
     }
 
@@ -167,13 +178,25 @@ final class AffectedRows {
         String delivered = new FactColumn(facts).hasOutcome(Outcome.DELIVERED);
         Sql.execute(connection, EXAMINE.formatted(recent, surveyed, delivered));
         progress.say("reading the order of the rows that lack a record");
-        select(absent, ABSENT_IDS);
-        Sql.execute(connection, FOLLOWING.formatted(absent.table(), recent), timesGiveTheOrder());
+        boolean byTimes = timesGiveTheOrder();
+        if (byTimes) {
+            // Ordering can only raise these times, so unordered rows find every event that follows a gap.
+            absent.addUnordered(ownAmong(ABSENT_IDS));
+        } else {
+            absent.select(ownAmong(ABSENT_IDS));
+        }
+        absent.analyze();
+        Sql.execute(connection, FOLLOWING.formatted(absent.table(), recent), byTimes);
         add(ABSENT_IDS + " UNION ALL " + FOLLOWING_IDS);
         Sql.execute(connection, "ANALYZE affected");
         many = areMany(AFFECTED_IDS);
-        String written =
-                "SELECT row_xact, written - interval '" + MappedTable.clockMargin(tables) + "' FROM " + absent.table();
+        return before(used, "SELECT row_xact, written FROM " + absent.table());
+    }
+
+    /** The checkpoints that precede the rows of a query for transaction ids and creation times. */
+    private Checkpoints before(Checkpoints used, String absent) throws SQLException {
+        String written = "SELECT xact, written - interval '" + MappedTable.clockMargin(tables) + "' FROM (" + absent
+                + ") AS absent (xact, written)";
         return used.isEmpty() ? used : used.beforeRows(connection, written).orElse(used);
     }
 
@@ -190,6 +213,11 @@ final class AffectedRows {
     private boolean areMany(String ids) throws SQLException {
         Object names = tables.stream().map(table -> table.id().sql()).toArray(String[]::new);
         return Sql.isTrue(connection, MANY.formatted(ids), names);
+    }
+
+    private Function<RowOrder, String> ownAmong(String ids) throws SQLException {
+        boolean scan = !all && areMany(ids);
+        return order -> own.apply(order) + " AND " + among(order.table(), ids, scan);
     }
 
     private String among(MappedTable table, String ids, boolean scan) {

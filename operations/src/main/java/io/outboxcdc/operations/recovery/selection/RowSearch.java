@@ -134,7 +134,7 @@ final class RowSearch {
             kafka.progress().say("comparing " + Words.count(survey.size(), "row") + " with Kafka");
             removeCopies();
             expired = absenceEvidence().removeExpired();
-        } while (!keepsCheckpoints(affected.find(checkpoints())));
+        } while (!keepsCheckpoints(affected.narrow(checkpoints())) || !keepsCheckpoints(affected.find(checkpoints())));
         return topicsRead;
     }
 
