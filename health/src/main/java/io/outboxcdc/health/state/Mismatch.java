@@ -117,8 +117,17 @@ public record Mismatch(Optional<Gap> gap, Optional<Ahead> ahead, boolean readerM
                         .flatMap(SlotRegistration::delivered)
                         .map(offset::isAfter)
                         .orElse(true))
-                .filter(offset -> sample.isConnectorStopped())
+                .filter(offset -> sample.isConnectorStopped() && !startsAtSlot(sample))
                 .map(offset -> new Skipped(slot.get(), offset, sample.now(), Optional.of(true)));
+    }
+
+    /** Our task does not resume at an offset that was read from another slot. */
+    private static boolean startsAtSlot(Observation sample) {
+        return sample.connectorFacts()
+                .filter(facts -> facts.pipeline().usesOutboxConnector())
+                .flatMap(ConnectorFacts::storedOffset)
+                .flatMap(offset -> offset.slotOtherThan(sample.expected().slot()))
+                .isPresent();
     }
 
     private static Optional<Gap> gap(Observation sample, Mismatch before) {

@@ -188,6 +188,15 @@ class SlotTrackTest {
     }
 
     @Test
+    void anOffsetFromAnotherSlotSkipsWalOnlyUnderDebeziumsClass() {
+        SampleBuilder switchedBack = stopped().offsetAgainstHead(0).offsetOfSlot("copy");
+
+        assertThat(skipped(switchedBack.offsetWithTimeline("OutboxConnector"))).isEmpty();
+        assertThat(skipped(switchedBack.offsetWithTimeline("PostgresConnector")))
+                .contains(5 * MB);
+    }
+
+    @Test
     void walBeforeAnOffsetThatWasAheadStaysSkippedAfterTheServerPassesIt() {
         assertThat(skipped(healthy().offsetAgainstHead(3 * MB))).contains(3 * MB);
 

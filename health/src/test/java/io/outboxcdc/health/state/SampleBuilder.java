@@ -124,6 +124,7 @@ public final class SampleBuilder {
     private Optional<Set<String>> published = Optional.of(Set.of("outbox"));
     private boolean publicationYounger;
     private Optional<Integer> offsetTimeline = Optional.empty();
+    private Optional<String> offsetSlot = Optional.empty();
     private boolean configured;
     private Cadence cadence = Cadence.CONTINUOUS;
     private Optional<Instant> offsetTime = Optional.empty();
@@ -773,6 +774,7 @@ public final class SampleBuilder {
         OffsetKey.COMMIT.put(values, head + offsetAgainstHead.getAsLong());
         offsetTime.ifPresent(time -> OffsetKey.COMMIT_TIME.put(values, ChronoUnit.MICROS.between(Instant.EPOCH, time)));
         offsetTimeline.ifPresent(timeline -> OffsetKey.TIMELINE.put(values, timeline));
+        offsetSlot.ifPresent(name -> OffsetKey.SLOT.put(values, name));
         recovery.ifPresent(list -> values.putAll(
                 Map.of(OffsetKey.LIST_PUBLISHED.key, list.published(), OffsetKey.LIST_EVENTS.key, list.events())));
         return new ConnectorOffset(values);
@@ -782,6 +784,12 @@ public final class SampleBuilder {
     public SampleBuilder offsetWithTimeline(String connectorClass) {
         offsetTimeline = Optional.of(1);
         return config(Map.of("connector.class", connectorClass));
+    }
+
+    /** The offset says that it was read from this slot. */
+    public SampleBuilder offsetOfSlot(String name) {
+        offsetSlot = Optional.of(name);
+        return this;
     }
 
     /** The sample. */
