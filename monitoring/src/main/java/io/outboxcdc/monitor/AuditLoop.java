@@ -2,17 +2,24 @@ package io.outboxcdc.monitor;
 
 import io.outboxcdc.delivery.audit.Audit;
 import io.outboxcdc.delivery.table.OutboxTables;
+import io.outboxcdc.delivery.topic.EventTopics;
+import io.outboxcdc.delivery.topic.TopicLog;
 import io.outboxcdc.delivery.verify.AddressCheck;
 import io.outboxcdc.delivery.verify.KafkaTopicLog;
 import io.outboxcdc.health.read.DatabaseTarget;
 import io.outboxcdc.health.sample.HealthSample;
 import io.outboxcdc.health.sample.HealthSample.ClusterStatus;
 import io.outboxcdc.health.state.AcceptedFilter;
+import io.outboxcdc.health.state.InsertCount;
+import io.outboxcdc.health.state.OutboxFacts;
+import io.outboxcdc.health.state.ServerFacts;
 import io.outboxcdc.monitor.config.Configuration;
 import io.outboxcdc.pipeline.connect.ConnectRestException;
 import io.outboxcdc.pipeline.connect.reader.ConnectTarget;
 import io.outboxcdc.pipeline.model.ExpectedSlot;
 import io.outboxcdc.pipeline.model.Pipeline;
+import io.outboxcdc.pipeline.postgres.KeptSession;
+import io.outboxcdc.pipeline.postgres.table.AuditFacts;
 import io.outboxcdc.sql.TableName;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -20,6 +27,7 @@ import org.slf4j.event.Level;
 
 import java.sql.SQLException;
 import java.time.Duration;
+import java.time.InstantSource;
 import java.util.List;
 import java.util.Optional;
 import java.util.Set;
@@ -41,6 +49,8 @@ final class AuditLoop {
     private final Duration interval;
     private final Supplier<HealthSample> healthSample;
     private final Audit audit;
+    private final KeptSession session;
+    private final IdleRounds idle = new IdleRounds(InstantSource.system());
     private final AuditLog log;
     private final long begin = System.nanoTime();
     private volatile Predicate<TableName> delayed = ALL;
@@ -57,6 +67,7 @@ final class AuditLoop {
         this.interval = interval;
         this.healthSample = healthSample;
         this.audit = new Audit(database.address(), shards.get(0).slot(), Audit.SMALL_TABLE_BYTES);
+        this.session = new KeptSession(database.address().url(), audit::connect);
         this.log = new AuditLog(shards.get(0).key(), this::log);
     }
 
@@ -71,6 +82,10 @@ final class AuditLoop {
         // Slow rounds, such as scans of a table without an index, must not keep the database busy.
         long took = Math.min(System.nanoTime() - started, MAX_EXTENDED_PAUSE.toNanos());
         return Duration.ofNanos(Math.max(interval.toNanos(), took));
+    }
+
+    void disconnect() {
+        session.close();
     }
 
     /** Whether the outbox must keep its rows until a later round. */
@@ -121,6 +136,7 @@ final class AuditLoop {
             log.lacksConnector(Audit.describe(e), uptime);
             return ALL;
         } catch (SQLException | RuntimeException e) {
+            idle.reset();
             log.failed(Audit.describe(e));
             return Audit.isImpossible(e) ? NONE : outboxes;
         }
@@ -132,21 +148,49 @@ final class AuditLoop {
                 .isPresent();
     }
 
-    /** Returns whether the round could run. */
+    /** Returns whether the round could run, or was needless. */
     private boolean round(ExpectedSlot shard, Pipeline pipeline, ConnectTarget cluster)
             throws SQLException, InterruptedException {
-        AddressCheck.refuse(new AddressCheck(database.address())
-                .ofKafka(OutboxTables.of(Optional.of(pipeline)), List.of(shard.slot()), cluster.kafka()));
+        HealthSample sample = healthSample.get();
+        Supplier<TopicLog> kafka = () -> new KafkaTopicLog(cluster.kafka(), pipeline);
+
         Optional<Set<String>> filters = AcceptedFilter.of(
                 shard,
-                healthSample
-                        .get()
-                        .lastKnown(shard)
-                        .map(server -> server.publications().get(shard.slot())));
-        // Without the filter, the rows that it excludes would be reported missing.
-        if (filters.isPresent()) {
-            audit.round(pipeline, filters.get()::contains, () -> new KafkaTopicLog(cluster.kafka(), pipeline));
+                sample.lastKnown(shard).map(server -> server.publications().get(shard.slot())));
+        if (filters.isPresent() && isIdle(sample, shard, pipeline, kafka)) {
+            return true;
         }
+        session.use(connection -> {
+            AddressCheck.refuse(AddressCheck.ofKafka(
+                    connection, OutboxTables.of(Optional.of(pipeline)), List.of(shard.slot()), cluster.kafka()));
+            // Without the filter, the rows that it excludes would be reported missing.
+            if (filters.isPresent()) {
+                audit.round(connection, pipeline, filters.get()::contains, kafka);
+            }
+        });
         return filters.isPresent();
+    }
+
+    private boolean isIdle(HealthSample sample, ExpectedSlot shard, Pipeline pipeline, Supplier<TopicLog> kafka)
+            throws InterruptedException {
+        ServerFacts server = sample.database(database.name())
+                .flatMap(status -> status.reading().value())
+                .orElse(null);
+        if (server == null) {
+            return false;
+        }
+        Optional<InsertCount> inserts =
+                Optional.ofNullable(server.outboxes().get(shard.slot())).flatMap(OutboxFacts::inserts);
+        AuditFacts facts = server.audits().get(shard.slot());
+        if (inserts.isEmpty() || facts == null) {
+            return false;
+        }
+        IdleRounds.Source source =
+                new IdleRounds.Source(pipeline, server.started(), inserts.get().rows());
+        return idle.canSkip(source, facts, sample.time().minus(sample.duration()), () -> {
+            try (TopicLog topics = kafka.get()) {
+                return topics.ranges(EventTopics.of(pipeline), needed -> false);
+            }
+        });
     }
 }

@@ -48,7 +48,7 @@ final class AuditSchedule implements AutoCloseable {
     }
 
     void start() {
-        loops.forEach(loop -> jobs.add(Job.paced("slot-monitor-audit", loop::run)));
+        loops.forEach(loop -> jobs.add(Job.paced("slot-monitor-audit", loop::run, loop::disconnect)));
     }
 
     /** Interrupts the audits without waiting: an unfinished round stores no checkpoint, and is repeated after the next start. */

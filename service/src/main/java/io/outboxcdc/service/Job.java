@@ -46,6 +46,11 @@ public final class Job implements AutoCloseable {
         return new Job(name, work, () -> {}, true).start();
     }
 
+    /** {@code cleanup} runs on the job's thread after its last round. */
+    public static Job paced(String name, PacedWork work, Runnable cleanup) {
+        return new Job(name, work, cleanup, true).start();
+    }
+
     /** Ends the current or the next pause. */
     public void wake() {
         woken.release();

@@ -10,7 +10,6 @@ import io.outboxcdc.pipeline.model.Pipeline;
 import io.outboxcdc.pipeline.model.Shard;
 import io.outboxcdc.pipeline.postgres.DatabaseAddress;
 import io.outboxcdc.pipeline.postgres.SqlErrors;
-import io.outboxcdc.pipeline.postgres.table.AuditFindingsTable;
 import io.outboxcdc.sql.internal.task.SqlTransactions;
 import org.apache.kafka.common.KafkaException;
 import org.apache.kafka.common.errors.AuthorizationException;
@@ -62,24 +61,36 @@ public final class Audit {
         this.smallTableBytes = smallTableBytes;
     }
 
+    /** Opens a session for any number of rounds. The caller closes it. */
+    public Connection connect() throws SQLException {
+        Connection connection = database.connect(SESSION);
+        try {
+            AuditStore.configure(connection);
+            return connection;
+        } catch (SQLException e) {
+            connection.close();
+            throw e;
+        }
+    }
+
     /** Runs a round in which every row is expected in Kafka. */
     public void round(Pipeline pipeline, Supplier<TopicLog> kafka) throws SQLException, InterruptedException {
-        round(pipeline, filter -> false, kafka);
+        try (Connection connection = connect()) {
+            round(connection, pipeline, filter -> false, kafka);
+        }
     }
 
     /**
-     * Runs one round. A failure is recorded for {@code status} where possible, and then thrown.
+     * Runs one round in a session from {@link #connect}. A failure is recorded for {@code status} where possible, and then thrown.
      *
      * @param acceptsFilter whether the operator has accepted a row filter of the publication, given as the server prints it. The
      *     rows that any other filter excludes are missing, which protects them from retention
      */
-    public void round(Pipeline pipeline, Predicate<String> acceptsFilter, Supplier<TopicLog> kafka)
+    public void round(
+            Connection connection, Pipeline pipeline, Predicate<String> acceptsFilter, Supplier<TopicLog> kafka)
             throws SQLException, InterruptedException {
-        try (Connection connection = database.connect(SESSION)) {
-            AuditStore.configure(connection);
-            AuditScope scope = AuditScope.read(connection, pipeline, acceptsFilter);
-            round(store(connection, scope), scope, kafka);
-        }
+        AuditScope scope = AuditScope.read(connection, pipeline, acceptsFilter);
+        round(new AuditStore(connection, scope.findings(name)), scope, kafka);
     }
 
     /**
@@ -87,10 +98,9 @@ public final class Audit {
      * the slots. Like other commands, it accepts every row filter.
      */
     public void roundOfCommand(Pipeline pipeline, Supplier<TopicLog> kafka) throws SQLException, InterruptedException {
-        try (Connection connection = database.connect(SESSION)) {
-            AuditStore.configure(connection);
+        try (Connection connection = connect()) {
             AuditScope scope = AuditScope.read(connection, pipeline, filter -> true);
-            AuditStore store = store(connection, scope);
+            AuditStore store = new AuditStore(connection, scope.findings(name));
             CommandState state = CommandState.open(store);
             List<Checkpoint> history = store.history();
             pending = state.load(history).map(mark -> new Pending(history, mark));
@@ -102,10 +112,6 @@ public final class Audit {
                 state.end();
             }
         }
-    }
-
-    private AuditStore store(Connection connection, AuditScope scope) throws SQLException {
-        return new AuditStore(connection, AuditFindingsTable.of(connection, scope.home(connection, name), name));
     }
 
     private void round(AuditStore store, AuditScope scope, Supplier<TopicLog> kafka)

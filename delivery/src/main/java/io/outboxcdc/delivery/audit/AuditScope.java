@@ -3,9 +3,11 @@ package io.outboxcdc.delivery.audit;
 import io.outboxcdc.delivery.table.MappedTable;
 import io.outboxcdc.delivery.table.OutboxTables;
 import io.outboxcdc.pipeline.model.Pipeline;
+import io.outboxcdc.pipeline.postgres.OutboxStores;
 import io.outboxcdc.pipeline.postgres.Sql;
 import io.outboxcdc.pipeline.postgres.catalog.CatalogReader;
 import io.outboxcdc.pipeline.postgres.table.AuditFacts;
+import io.outboxcdc.pipeline.postgres.table.AuditFindingsTable;
 import io.outboxcdc.pipeline.postgres.table.AuditReading;
 import io.outboxcdc.sql.TableName;
 import io.outboxcdc.sql.internal.task.store.RowSecurity;
@@ -23,7 +25,7 @@ import static io.outboxcdc.sql.internal.task.store.SupportingTable.AUDIT_STATE;
 import static io.outboxcdc.sql.internal.task.store.SupportingTable.UPKEEP;
 
 /** A connector's tables, and whether they can be audited. */
-record AuditScope(Pipeline pipeline, List<MappedTable> tables) {
+record AuditScope(Pipeline pipeline, List<MappedTable> tables, OutboxStores stores) {
 
     private static final String BYTES = """
             SELECT coalesce(sum(pg_relation_size(relid)), pg_relation_size(?::regclass)) FROM pg_partition_tree(?::regclass)""";
@@ -46,25 +48,27 @@ record AuditScope(Pipeline pipeline, List<MappedTable> tables) {
                 tables.stream()
                         .map(table -> table.withRowFilter(
                                 table.rowFilter().filter(filter -> acceptsFilter.test(filter.text()))))
-                        .toList());
+                        .toList(),
+                new OutboxStores(connection));
     }
 
     List<TableName> ids() {
         return MappedTable.ids(tables);
     }
 
-    /** The outbox beside which the audit is stored. */
-    TableName home(Connection connection, String slot) throws SQLException {
-        Optional<TableName> found = AuditReading.home(connection, ids(), slot);
+    /** Where the audit is stored. */
+    AuditFindingsTable findings(String name) throws SQLException {
+        Optional<TableName> found = AuditReading.home(stores, ids(), name);
         if (found.isEmpty()) {
-            throw new CannotAuditException(AuditReading.whyNoHome(connection, ids()));
+            throw new CannotAuditException(AuditReading.whyNoHome(stores, ids()));
         }
-        TableName home = found.get();
+        AuditFindingsTable findings =
+                new AuditFindingsTable(found.get(), stores.of(found.get()).home(), name);
         for (SupportingTable kind : List.of(AUDIT_STATE, AUDIT_MARK, AUDIT_EVENT)) {
-            TableName table = home.related(connection, kind);
+            TableName table = new TableName(findings.tables().schema(), kind.nameBeside(findings.home()));
             if (pipeline.excludedBy(table).isEmpty()
                     && Sql.isTrue(
-                            connection,
+                            stores.connection(),
                             "EXISTS (SELECT FROM pg_publication_tables WHERE schemaname = ? AND tablename = ? AND pubname = coalesce(?, pubname))",
                             table.schema(),
                             table.table(),
@@ -73,7 +77,7 @@ record AuditScope(Pipeline pipeline, List<MappedTable> tables) {
                         "the connector would capture " + table.unquoted() + "; set its table.include.list");
             }
         }
-        return home;
+        return findings;
     }
 
     void requireAuditable(Connection connection) throws SQLException {
@@ -87,7 +91,8 @@ record AuditScope(Pipeline pipeline, List<MappedTable> tables) {
             }
         }
         for (MappedTable table : tables) {
-            if (new CatalogReader(connection).isOfRelay(table.id())) {
+            if (stores.of(table.id()).table(SupportingTable.SHARD).exists()
+                    && new CatalogReader(connection).isOfRelay(table.id())) {
                 throw new CannotAuditException(AuditFacts.RELAYED);
             }
             Optional<String> hidden = AuditReading.hiddenRows(connection, table.id(), RowSecurity.Tables.FOR_AUDIT);
@@ -104,7 +109,7 @@ record AuditScope(Pipeline pipeline, List<MappedTable> tables) {
                     store.connection(),
                     MISSING_GRANT,
                     store.table(AUDIT_STATE),
-                    UPKEEP.sql(store.connection(), outbox));
+                    stores.of(outbox).home().sql(UPKEEP));
             if (!fix.isEmpty()) {
                 return Optional.of(
                         "the retention of " + outbox.unquoted() + " cannot read the audit's tables; run " + fix.get(0));

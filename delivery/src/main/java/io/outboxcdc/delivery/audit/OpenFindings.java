@@ -5,6 +5,7 @@ import com.fasterxml.jackson.databind.annotation.JsonNaming;
 import io.outboxcdc.delivery.table.OutboxTables;
 import io.outboxcdc.pipeline.model.Shard;
 import io.outboxcdc.pipeline.operation.OperationException;
+import io.outboxcdc.pipeline.postgres.OutboxStores;
 import io.outboxcdc.pipeline.postgres.Sql;
 import io.outboxcdc.pipeline.postgres.table.AuditFindingsTable;
 import io.outboxcdc.pipeline.postgres.table.AuditReading;
@@ -48,8 +49,9 @@ public final class OpenFindings {
         List<TableName> routed = outbox.routed(connection);
         Optional<TableName> found = AuditReading.home(connection, routed, slot);
         if (found.isEmpty()) {
-            throw new OperationException("Cannot read the audit: " + AuditReading.whyNoHome(connection, routed)
-                    + ". Check --jdbc-url and --connector.");
+            throw new OperationException(
+                    "Cannot read the audit: " + AuditReading.whyNoHome(new OutboxStores(connection), routed)
+                            + ". Check --jdbc-url and --connector.");
         }
         TableName home = found.get();
         Optional<String> hidden = AuditReading.hiddenRows(connection, home, RowSecurity.Tables.FOR_FINDINGS);

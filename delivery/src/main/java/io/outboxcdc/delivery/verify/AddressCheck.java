@@ -23,6 +23,16 @@ public record AddressCheck(DatabaseAddress database) {
 
     public Optional<Misdirection> ofKafka(OutboxTables outbox, List<String> slots, Map<?, ?> client) {
         try (Connection connection = database.connect(PipelineIdentity.TIMEOUT)) {
+            return ofKafka(connection, outbox, slots, client);
+        } catch (SQLException e) {
+            return Optional.empty();
+        }
+    }
+
+    /** The same on the caller's connection. */
+    public static Optional<Misdirection> ofKafka(
+            Connection connection, OutboxTables outbox, List<String> slots, Map<?, ?> client) {
+        try {
             List<TableName> tables =
                     outbox.named().isEmpty() ? outbox.routed(connection) : MappedTable.ids(outbox.selected(connection));
             return PipelineIdentity.ofKafka(connection, slots, tables, client);

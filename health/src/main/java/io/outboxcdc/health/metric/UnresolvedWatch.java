@@ -52,7 +52,7 @@ public final class UnresolvedWatch implements AutoCloseable {
                     .map(SlotStatus::expected)
                     .filter(ExpectedSlot::servesOutbox)
                     .toList());
-            database.reading().value().ifPresent(facts -> counts.refresh(facts.publications()));
+            database.reading().value().ifPresent(counts::refresh);
             counts.parked()
                     .ifPresent(parked ->
                             all.add(new Measurement(Metric.INBOX_PARKED_MESSAGES, List.of(name), (double) parked)));

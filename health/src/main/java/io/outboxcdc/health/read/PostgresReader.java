@@ -9,18 +9,20 @@ import io.outboxcdc.pipeline.binding.RecordedCluster;
 import io.outboxcdc.pipeline.model.ExpectedSlot;
 import io.outboxcdc.pipeline.model.Pipeline;
 import io.outboxcdc.pipeline.postgres.AdvisoryLock;
+import io.outboxcdc.pipeline.postgres.OutboxStores;
 import io.outboxcdc.pipeline.postgres.Sql;
 import io.outboxcdc.sql.TableName;
 import io.outboxcdc.sql.internal.task.Lsn;
 import io.outboxcdc.sql.internal.task.ServerIdentity;
 import io.outboxcdc.sql.internal.task.SqlTransactions;
 import io.outboxcdc.sql.internal.task.store.OutboxStore;
+import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 import java.sql.Connection;
 import java.sql.SQLException;
-import java.time.Instant;
+import java.time.Duration;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
@@ -45,6 +47,8 @@ public final class PostgresReader implements AutoCloseable {
     private List<TableName> measured = List.of();
     private DatabaseTarget target;
     private int samples;
+    private @Nullable OutboxStores stores;
+    private ServerReading.@Nullable Result latest;
 
     public PostgresReader(DatabaseTarget target) {
         this.configured = target;
@@ -60,8 +64,11 @@ public final class PostgresReader implements AutoCloseable {
     /** The state of the server, its slots and its publications. */
     public Reading<ServerFacts> read() {
         Reading<ServerFacts> facts = connection.attempt(open -> {
+            OutboxStores sampled = new OutboxStores(open);
+            stores = sampled;
+
             if (configured.discovers()) {
-                target = configured.watching(RegisteredSlots.addTo(configured, open, search));
+                target = configured.watching(RegisteredSlots.addTo(configured, sampled, search));
             }
             publications.watch(target.slots());
             List<TableName> tables = target.slots().stream()
@@ -70,12 +77,13 @@ public final class PostgresReader implements AutoCloseable {
                     .toList();
             if (samples++ % TABLE_SIZES_EVERY == 0 || !tables.equals(measured)) {
                 measured = tables;
-                readOutboxes(open);
+                readOutboxes(sampled);
             } else {
-                countInserts(open);
+                countInserts(sampled);
             }
-            return new ServerReading(open, target, replies, capabilities)
-                    .read(publications, Map.copyOf(outboxes), new RelayReading(open, search).read(tables));
+            latest = new ServerReading(sampled, target, replies, capabilities)
+                    .read(publications, Map.copyOf(outboxes), new RelayReading(sampled, search).read(tables));
+            return latest.facts();
         });
         if (facts.value().filter(ServerFacts::inRecovery).isPresent()) {
             // After a failover, the address may resolve to the new primary.
@@ -93,8 +101,9 @@ public final class PostgresReader implements AutoCloseable {
     }
 
     /** The objects of a slot's pipeline. Later samples read the same pipeline. */
-    public Reading<PublicationFacts> publication(ExpectedSlot slot, Pipeline pipeline) {
-        return connection.attempt(open -> publications.read(open, slot, pipeline));
+    public Reading<PublicationFacts> publication(ExpectedSlot slot, Pipeline pipeline, ServerFacts server) {
+        return connection.attempt(open -> publications.read(
+                stores(open), server.settings(), server.allSlots().values(), slot, pipeline));
     }
 
     /** Makes the next sample read the tables' statistics, which most samples skip. */
@@ -109,18 +118,19 @@ public final class PostgresReader implements AutoCloseable {
                 .value();
     }
 
-    public Reading<ServerIdentity> identity() {
-        return connection.attempt(ServerIdentity::read);
+    /** As of the last successful sample. */
+    public Optional<ServerIdentity> identity() {
+        return Optional.ofNullable(latest).map(ServerReading.Result::identity);
     }
 
     public Reading<Optional<RecordedCluster>> recordedCluster(ExpectedSlot slot) {
-        return connection.attempt(open -> RecordedCluster.read(open, List.of(slot.slot()), publications.tables(slot)));
+        return connection.attempt(
+                open -> RecordedCluster.read(stores(open), List.of(slot.slot()), publications.tables(slot)));
     }
 
-    /** The time by the server's clock. */
-    public Reading<Instant> time() {
-        return connection.attempt(open -> Instant.ofEpochMilli(
-                Sql.number(open, "SELECT (extract(epoch FROM clock_timestamp()) * 1000)::bigint")));
+    /** How far this machine's clock was ahead of the server's in the last successful sample. */
+    public Duration clockOffset() {
+        return latest == null ? Duration.ZERO : latest.clockOffset();
     }
 
     /** Those of the locks that any session holds. */
@@ -165,26 +175,31 @@ public final class PostgresReader implements AutoCloseable {
         standbys.forEach(StandbyReader::close);
     }
 
-    private void countInserts(Connection open) throws SQLException {
+    /** The stores of the current sample, unless its connection has failed since. */
+    private OutboxStores stores(Connection open) {
+        return stores != null && stores.connection().equals(open) ? stores : new OutboxStores(open);
+    }
+
+    private void countInserts(OutboxStores sampled) throws SQLException {
         for (ExpectedSlot slot : target.slots()) {
             OutboxFacts known = outboxes.get(slot.slot());
             if (known != null) {
-                TableReading reading = new TableReading(open, slot.slot());
-                List<TableName> tables = publications.tables(slot);
-                outboxes.put(slot.slot(), known.with(reading.inserts(tables), reading.deletion(tables)));
+                outboxes.put(
+                        slot.slot(),
+                        new TableReading(sampled, slot.slot()).withWrites(known, publications.tables(slot)));
             }
         }
     }
 
     /** Reads the outboxes' statistics. A table that cannot be read, such as a locked one, keeps its last values. */
-    private void readOutboxes(Connection open) {
+    private void readOutboxes(OutboxStores sampled) {
         for (ExpectedSlot slot : target.slots()) {
             if (publications.isTableFree(slot)) {
                 outboxes.remove(slot.slot());
                 continue;
             }
             try {
-                outboxes.put(slot.slot(), new TableReading(open, slot.slot()).read(publications.tables(slot)));
+                outboxes.put(slot.slot(), new TableReading(sampled, slot.slot()).read(publications.tables(slot)));
             } catch (SQLException e) {
                 if (!outboxes.containsKey(slot.slot())) {
                     LOG.warn(

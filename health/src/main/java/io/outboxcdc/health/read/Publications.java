@@ -2,21 +2,28 @@ package io.outboxcdc.health.read;
 
 import io.outboxcdc.health.state.PublicationFacts;
 import io.outboxcdc.health.state.PublicationFacts.OutboxWrites;
+import io.outboxcdc.health.state.SlotFacts;
 import io.outboxcdc.pipeline.connect.reader.ConnectorFacts;
 import io.outboxcdc.pipeline.model.ExpectedSlot;
 import io.outboxcdc.pipeline.model.Pipeline;
+import io.outboxcdc.pipeline.postgres.OutboxStores;
 import io.outboxcdc.pipeline.postgres.Sql;
 import io.outboxcdc.pipeline.postgres.catalog.Catalog;
 import io.outboxcdc.pipeline.postgres.catalog.CatalogReader;
 import io.outboxcdc.pipeline.postgres.catalog.CatalogTable;
+import io.outboxcdc.pipeline.postgres.catalog.ReplicationSlot;
+import io.outboxcdc.pipeline.postgres.catalog.ServerSettings;
 import io.outboxcdc.pipeline.postgres.slot.ComparisonMark;
 import io.outboxcdc.pipeline.postgres.slot.PublicationChange;
 import io.outboxcdc.pipeline.postgres.slot.SlotRegistrations;
 import io.outboxcdc.sql.TableName;
+import io.outboxcdc.sql.internal.task.store.StoredTable;
+import io.outboxcdc.sql.internal.task.store.SupportingTable;
 
 import java.sql.Connection;
 import java.sql.SQLException;
 import java.util.ArrayList;
+import java.util.Collection;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
@@ -35,29 +42,52 @@ final class Publications {
         slots.forEach(slot -> pipelines.computeIfAbsent(slot, ExpectedSlot::assumedPipeline));
     }
 
-    Map<String, PublicationFacts> read(Connection connection) throws SQLException {
+    Map<String, PublicationFacts> read(OutboxStores stores, ServerSettings server, List<SlotFacts> slots)
+            throws SQLException {
         Map<String, PublicationFacts> found = new HashMap<>();
         for (Map.Entry<ExpectedSlot, Pipeline> slot : Map.copyOf(pipelines).entrySet()) {
-            found.put(slot.getKey().slot(), read(connection, slot.getKey(), slot.getValue()));
+            found.put(slot.getKey().slot(), read(stores, server, slots, slot.getKey(), slot.getValue()));
         }
         return found;
     }
 
-    PublicationFacts read(Connection connection, ExpectedSlot slot, Pipeline pipeline) throws SQLException {
+    /** {@code server} and {@code slots} are from the same sample. */
+    PublicationFacts read(
+            OutboxStores stores,
+            ServerSettings server,
+            Collection<SlotFacts> slots,
+            ExpectedSlot slot,
+            Pipeline pipeline)
+            throws SQLException {
         pipelines.put(slot, pipeline);
+        Connection connection = stores.connection();
+        Optional<ReplicationSlot> own = slots.stream()
+                .filter(each -> pipeline.slot().equals(Optional.of(each.name())))
+                .map(SlotFacts::slot)
+                .findFirst();
         CatalogReader reader = new CatalogReader(connection);
-        Catalog catalog = reader.read(pipeline, slot.tableId());
-        if (isAnotherPipelinesDefault(connection, slot, pipeline, catalog) || isTableFree(pipeline, catalog)) {
-            catalog = reader.read(pipeline);
+        Catalog catalog = reader.read(pipeline, server, own, slot.tableId());
+        if (isAnotherPipelinesDefault(stores, slot, pipeline, catalog) || isTableFree(pipeline, catalog)) {
+            catalog = reader.read(pipeline, server, own);
         }
         List<TableName> outboxes =
                 catalog.tables().stream().map(CatalogTable::id).toList();
         // The marks come first, so that none is ahead of the server's transactions.
-        ComparisonMark.Marks marks = new ComparisonMark(connection, slot.slot()).read(outboxes);
+        ComparisonMark.Marks marks = new ComparisonMark(connection, slot.slot()).read(stores, outboxes);
         PublicationChange change =
                 PublicationChange.read(connection, pipeline.publication().orElse(""), outboxes);
+        List<StoredTable> holdViews = new ArrayList<>();
+        for (TableName outbox : outboxes.isEmpty() ? List.of(slot.tableId()) : outboxes) {
+            holdViews.add(stores.of(outbox).table(SupportingTable.WAITING));
+        }
         PublicationFacts found = new PublicationFacts(
-                pipeline, catalog, slot.accepted(), writes(connection, pipeline, catalog), marks, change);
+                pipeline,
+                catalog,
+                slot.accepted(),
+                writes(connection, pipeline, catalog),
+                marks,
+                change,
+                List.copyOf(holdViews));
         latest.put(slot, found);
         return found;
     }
@@ -103,7 +133,7 @@ final class Publications {
      * is shared or empty, the slot registry decides.
      */
     private static boolean isAnotherPipelinesDefault(
-            Connection connection, ExpectedSlot slot, Pipeline pipeline, Catalog catalog) throws SQLException {
+            OutboxStores stores, ExpectedSlot slot, Pipeline pipeline, Catalog catalog) throws SQLException {
         TableName expected = slot.tableId();
         List<TableName> published = catalog.tables().stream()
                 .filter(CatalogTable::published)
@@ -118,7 +148,7 @@ final class Publications {
         boolean publishesOnlyOthers = !published.isEmpty() && !published.contains(expected);
         return publishesOnlyOthers
                 || (!standsForRelay(slot, pipeline, catalog)
-                        && SlotRegistrations.read(connection, expected, slot.slot())
+                        && SlotRegistrations.read(stores.of(expected).slots(), slot.slot())
                                 .isEmpty());
     }
 

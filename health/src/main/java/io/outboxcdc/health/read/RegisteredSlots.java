@@ -1,11 +1,11 @@
 package io.outboxcdc.health.read;
 
 import io.outboxcdc.pipeline.model.ExpectedSlot;
+import io.outboxcdc.pipeline.postgres.OutboxStores;
 import io.outboxcdc.pipeline.postgres.Sql;
 import io.outboxcdc.sql.TableName;
 import io.outboxcdc.sql.internal.task.store.StoredTable;
 
-import java.sql.Connection;
 import java.sql.SQLException;
 import java.util.LinkedHashMap;
 import java.util.List;
@@ -19,20 +19,21 @@ final class RegisteredSlots {
     private RegisteredSlots() {}
 
     /** The target's own slots, then the other registered ones. */
-    static List<ExpectedSlot> addTo(DatabaseTarget target, Connection connection, SuffixSearch search)
+    static List<ExpectedSlot> addTo(DatabaseTarget target, OutboxStores stores, SuffixSearch search)
             throws SQLException {
         Map<String, ExpectedSlot> slots = new LinkedHashMap<>();
         target.slots().forEach(slot -> slots.put(slot.slot(), slot));
-        for (StoredTable registry : search.tables(connection, SLOT)) {
+        for (TableName outbox : search.outboxes(stores, SLOT)) {
+            StoredTable registry = stores.of(outbox).table(SLOT);
             if (!registry.isReadable()) {
                 continue;
             }
-            TableName outbox = registry.outbox(TableName::new);
+
             // A standby has its primary's registries, but need not have the slots.
             String query = "SELECT slot_name, publication_name FROM " + registry.sql()
                     + " WHERE NOT pg_is_in_recovery() ORDER BY 1";
             for (Map.Entry<String, String> row :
-                    Sql.list(connection, query, each -> Map.entry(each.getString(1), each.getString(2)))) {
+                    Sql.list(stores.connection(), query, each -> Map.entry(each.getString(1), each.getString(2)))) {
                 ExpectedSlot known =
                         slots.getOrDefault(row.getKey(), ExpectedSlot.discovered(target.name(), row.getKey()));
                 if (known.kind() != ExpectedSlot.Kind.OUTBOX) {

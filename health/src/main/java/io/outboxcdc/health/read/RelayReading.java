@@ -2,6 +2,7 @@ package io.outboxcdc.health.read;
 
 import io.outboxcdc.health.state.RelayFacts;
 import io.outboxcdc.pipeline.Reading;
+import io.outboxcdc.pipeline.postgres.OutboxStores;
 import io.outboxcdc.pipeline.postgres.Sql;
 import io.outboxcdc.sql.TableName;
 import io.outboxcdc.sql.internal.task.Jdbc.RowMapper;
@@ -20,7 +21,7 @@ import static io.outboxcdc.sql.internal.task.store.SupportingTable.RELAY_TOPIC;
 import static io.outboxcdc.sql.internal.task.store.SupportingTable.SHARD;
 
 /** Reads the polling relay's backlog, where {@code sql/65_polling.sql} was applied. */
-record RelayReading(Connection connection, SuffixSearch search) {
+record RelayReading(OutboxStores stores, SuffixSearch search) {
 
     /**
      * The relay that has lost a topic, or else is furthest behind; empty without relay tables. A failure affects only this reading.
@@ -31,9 +32,8 @@ record RelayReading(Connection connection, SuffixSearch search) {
         try {
             List<RelayFacts> relays = new ArrayList<>();
             boolean ownIsUnreadable = false;
-            for (StoredTable instances : search.tables(connection, RELAY)) {
-                TableName outbox = instances.outbox(TableName::new);
-                OutboxStore store = OutboxStore.open(connection, outbox);
+            for (TableName outbox : search.outboxes(stores, RELAY)) {
+                OutboxStore store = stores.of(outbox);
                 if (store.canRead(SHARD, RELAY)) {
                     relays.add(read(outbox, store));
                 } else if (store.table(SHARD).exists()) {
@@ -55,6 +55,7 @@ record RelayReading(Connection connection, SuffixSearch search) {
     }
 
     private RelayFacts read(TableName table, OutboxStore store) throws SQLException {
+        Connection connection = stores.connection();
         int shards = (int)
                 Sql.number(connection, "SELECT count(*) FROM " + store.home().sql(SHARD));
         StoredTable topics = store.table(RELAY_TOPIC);

@@ -11,21 +11,28 @@ import io.outboxcdc.health.state.ServerFacts.StandbySlot;
 import io.outboxcdc.health.state.SlotFacts;
 import io.outboxcdc.pipeline.Reading;
 import io.outboxcdc.pipeline.model.ExpectedSlot;
+import io.outboxcdc.pipeline.postgres.OutboxStores;
 import io.outboxcdc.pipeline.postgres.Sql;
-import io.outboxcdc.pipeline.postgres.catalog.CatalogReader;
 import io.outboxcdc.pipeline.postgres.catalog.ServerSettings;
 import io.outboxcdc.pipeline.postgres.slot.ServiceReport;
 import io.outboxcdc.pipeline.postgres.slot.SlotHarms;
 import io.outboxcdc.pipeline.postgres.slot.SlotRegistration;
 import io.outboxcdc.pipeline.postgres.slot.SlotRegistrations;
+import io.outboxcdc.pipeline.postgres.slot.SynchronousCommits;
+import io.outboxcdc.pipeline.postgres.slot.VacuumHorizon;
 import io.outboxcdc.pipeline.postgres.table.AuditFacts;
 import io.outboxcdc.pipeline.postgres.table.AuditReading;
 import io.outboxcdc.sql.internal.task.Jdbc.RowMapper;
 import io.outboxcdc.sql.internal.task.Lsn;
+import io.outboxcdc.sql.internal.task.ServerIdentity;
+import io.outboxcdc.sql.internal.task.store.OutboxStore;
 
 import java.sql.Connection;
 import java.sql.SQLException;
+import java.time.Duration;
+import java.time.Instant;
 import java.time.OffsetDateTime;
+import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
@@ -36,10 +43,17 @@ import java.util.stream.Collectors;
 import java.util.stream.Stream;
 
 /** One sample of one server. */
-record ServerReading(Connection connection, DatabaseTarget target, Replies replies, Capabilities capabilities) {
+record ServerReading(OutboxStores stores, DatabaseTarget target, Replies replies, Capabilities capabilities) {
 
-    ServerFacts read(Publications source, Map<String, OutboxFacts> outboxes, Optional<Reading<RelayFacts>> relay)
+    /** @param clockOffset how far this machine's clock is ahead of the server's */
+    record Result(ServerFacts facts, ServerIdentity identity, Duration clockOffset) {}
+
+    /** What one row says about the whole server. */
+    private record Resources(ServerSettings settings, SynchronousCommits commits, WalReading wal) {}
+
+    Result read(Publications source, Map<String, OutboxFacts> outboxes, Optional<Reading<RelayFacts>> relay)
             throws SQLException {
+        Connection connection = connection();
         int version = connection.getMetaData().getDatabaseMajorVersion();
         if (version < ServerSql.MIN_VERSION) {
             throw new SQLException("the server is PostgreSQL " + version + ", and 14 or newer is needed");
@@ -48,19 +62,20 @@ record ServerReading(Connection connection, DatabaseTarget target, Replies repli
         // Read the registrations first, so that a fault is never attributed to the registration that repaired it.
         Map<String, SlotRegistration> registered = registered(source);
         // Read the slots before the end of the WAL, so that none appears to be past it.
-        List<SlotFacts> rows = slots();
+        List<VacuumHorizon> horizons = new ArrayList<>();
+        List<SlotFacts> rows = slots(horizons);
         replies.retain(rows.stream().map(SlotFacts::name).collect(Collectors.toSet()));
 
         List<OpenWriter> writers = writers();
-        SlotHarms harms = SlotHarms.read(connection);
-        Map<String, PublicationFacts> publications = source.read(connection);
+        Resources resources = resources();
+        Map<String, PublicationFacts> publications = source.read(stores, resources.settings(), rows);
         Map<String, AuditFacts> audits = audits(source);
-        ServerSettings settings = new CatalogReader(connection).server();
-        WalReading wal = WalReading.of(connection, target, capabilities, settings);
-        RowMapper<ServerFacts> facts = row -> {
+        RowMapper<Result> result = row -> {
+            Duration clockOffset =
+                    Duration.between(row.getObject("time", OffsetDateTime.class).toInstant(), Instant.now());
             Lsn head = Lsn.parse(row.getString("head"));
 
-            return new ServerFacts(
+            ServerFacts facts = new ServerFacts(
                     version,
                     row.getString("system_identifier"),
                     row.getObject("started", OffsetDateTime.class).toInstant(),
@@ -70,13 +85,13 @@ record ServerReading(Connection connection, DatabaseTarget target, Replies repli
                     head,
                     Lsn.parse(row.getString("flushed")),
                     Lsn.parse(row.getString("checkpoint")),
-                    settings,
-                    wal.wal(),
+                    resources.settings(),
+                    resources.wal().wal(),
                     logicalSlots(rows),
                     rows.stream()
                             .collect(Collectors.toMap(
                                     SlotFacts::name, slot -> slot, (first, last) -> last, TreeMap::new)),
-                    wal.holders(rows, head),
+                    resources.wal().holders(rows, head),
                     writers,
                     standbys(row.getString("standby_slots"), rows),
                     List.of(),
@@ -85,20 +100,36 @@ record ServerReading(Connection connection, DatabaseTarget target, Replies repli
                     registered,
                     audits,
                     relay,
-                    harms);
+                    new SlotHarms(resources.commits(), List.copyOf(horizons)));
+            return new Result(
+                    facts,
+                    new ServerIdentity(facts.started(), facts.inRecovery(), connection.getCatalog()),
+                    clockOffset);
         };
-        return Sql.list(connection, ServerSql.server(capabilities), facts).get(0);
+        return Sql.list(connection, ServerSql.server(capabilities), result).getFirst();
+    }
+
+    private Connection connection() {
+        return stores.connection();
+    }
+
+    private Resources resources() throws SQLException {
+        String query = "SELECT * FROM (%s) AS settings, (%s) AS commits, (%s) AS wal"
+                .formatted(ServerSettings.SQL, SlotHarms.COMMITS, WalReading.sql(capabilities));
+        RowMapper<Resources> resources = row -> {
+            ServerSettings settings = ServerSettings.of(row);
+            return new Resources(settings, SlotHarms.commits(row, connection()), WalReading.of(row, target, settings));
+        };
+        return Sql.list(connection(), query, resources).getFirst();
     }
 
     private Map<String, SlotRegistration> registered(Publications source) throws SQLException {
         Map<String, SlotRegistration> slots = new HashMap<>();
         for (ExpectedSlot expected : target.slots()) {
-            Optional<SlotRegistration> found =
-                    SlotRegistrations.read(connection, source.table(expected), expected.slot());
+            OutboxStore store = stores.of(source.table(expected));
+            Optional<SlotRegistration> found = SlotRegistrations.read(store.slots(), expected.slot());
             if (found.isPresent()) {
-                slots.put(
-                        expected.slot(),
-                        found.get().with(ServiceReport.read(connection, source.table(expected), expected.slot())));
+                slots.put(expected.slot(), found.get().with(ServiceReport.read(store, expected.slot())));
             }
         }
         return slots;
@@ -111,7 +142,7 @@ record ServerReading(Connection connection, DatabaseTarget target, Replies repli
                     slot.slot(),
                     source.isTableFree(slot)
                             ? AuditFacts.notAudited(AuditFacts.TABLE_FREE)
-                            : AuditReading.read(connection, source.tables(slot), slot.slot()));
+                            : AuditReading.read(stores, source.tables(slot), slot.slot()));
         }
         return audits;
     }
@@ -120,17 +151,22 @@ record ServerReading(Connection connection, DatabaseTarget target, Replies repli
         RowMapper<Promotion> mapper = row -> new Promotion(Lsn.parse(row.getString(1)), row.getDouble(2));
         return timeline == 1 || !capabilities.has(Source.WAL_FILES) || !capabilities.has(Source.CONTROL_FILE)
                 ? Optional.empty()
-                : Sql.first(connection, ServerSql.PROMOTION, mapper, timeline);
+                : Sql.first(connection(), ServerSql.PROMOTION, mapper, timeline);
     }
 
-    private List<SlotFacts> slots() throws SQLException {
+    /** Also adds the slots' horizons to the list. */
+    private List<SlotFacts> slots(List<VacuumHorizon> horizons) throws SQLException {
         Object expected = target.slots().stream().map(ExpectedSlot::slot).toArray(String[]::new);
-        return Sql.list(connection, ServerSql.slots(capabilities), row -> SlotRows.read(row, replies), expected);
+        RowMapper<SlotFacts> slot = row -> {
+            VacuumHorizon.of(row).ifPresent(horizons::add);
+            return SlotRows.read(row, replies);
+        };
+        return Sql.list(connection(), ServerSql.slots(capabilities), slot, expected);
     }
 
     /** The logical slots of this database. */
     private Map<String, SlotFacts> logicalSlots(List<SlotFacts> rows) throws SQLException {
-        String database = connection.getCatalog();
+        String database = connection().getCatalog();
         return rows.stream()
                 .filter(row -> row.slot().logical() && row.slot().database().equals(database))
                 .collect(Collectors.toMap(SlotFacts::name, row -> row, (first, last) -> last));
@@ -149,7 +185,7 @@ record ServerReading(Connection connection, DatabaseTarget target, Replies repli
 
     private List<OpenWriter> writers() throws SQLException {
         return Sql.list(
-                connection,
+                connection(),
                 ServerSql.WRITERS,
                 row -> new OpenWriter(
                         row.getBoolean("prepared"),

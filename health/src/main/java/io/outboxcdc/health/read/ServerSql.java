@@ -148,7 +148,7 @@ final class ServerSql {
         return """
                 SELECT h.in_recovery, h.head::text AS head, h.flushed::text AS flushed, pg_postmaster_start_time() AS started,
                     %s AS system_identifier, %s::text AS checkpoint, CASE WHEN h.in_recovery THEN %s ELSE %s END AS timeline,
-                    coalesce(current_setting('synchronized_standby_slots', true), '') AS standby_slots
+                    coalesce(current_setting('synchronized_standby_slots', true), '') AS standby_slots, clock_timestamp() AS time
                 FROM (SELECT pg_is_in_recovery() AS in_recovery, %s AS head, %s AS flushed) h
                 """.formatted(
                 server.sql(Source.IDENTIFIER, "(SELECT system_identifier::text FROM pg_control_system())", "''"),
@@ -166,7 +166,7 @@ final class ServerSql {
         String session = "(SELECT backend_start AS stats_reset FROM pg_stat_activity WHERE pid = pg_backend_pid())";
         String noCounters = "(SELECT NULL::name AS slot_name, 0 AS spill_bytes, 0 AS total_txns, now() AS stats_reset)";
         return """
-                SELECT s.*, coalesce(age(s.catalog_xmin), 0) AS catalog_xmin_age, coalesce(host(r.client_addr), 'this machine') AS address,
+                SELECT s.*, coalesce(host(r.client_addr), 'this machine') AS address,
                     r.reply_time::text AS replied, r.sent_lsn::text AS sent,
                     CASE WHEN pg_is_in_recovery() THEN 0
                         ELSE coalesce(greatest(pg_wal_lsn_diff(pg_current_wal_flush_lsn(), r.sent_lsn), 0), 0) END
@@ -183,7 +183,7 @@ final class ServerSql {
                 LEFT JOIN pg_stat_activity a ON a.pid = s.active_pid
                 LEFT JOIN %s d ON d.slot_name = s.slot_name
                 CROSS JOIN %s w
-                CROSS JOIN (SELECT ?::text[] AS names) e
+                CROSS JOIN (SELECT ?::text[] AS names) e ORDER BY s.slot_name
                 """.formatted(
                         InactiveSlots.RELEASED,
                         server.has(Source.SPILL_FILES)

@@ -1,5 +1,6 @@
 package io.outboxcdc.health.read;
 
+import io.outboxcdc.pipeline.postgres.OutboxStores;
 import io.outboxcdc.pipeline.postgres.Sql;
 import io.outboxcdc.sql.TableName;
 import io.outboxcdc.sql.internal.task.store.OutboxStore;
@@ -10,17 +11,20 @@ import org.jspecify.annotations.Nullable;
 import java.sql.Connection;
 import java.sql.SQLException;
 import java.time.Duration;
-import java.util.LinkedHashSet;
+import java.util.ArrayList;
+import java.util.Comparator;
+import java.util.EnumMap;
 import java.util.List;
+import java.util.Map;
 import java.util.Set;
-import java.util.stream.Stream;
+import java.util.TreeSet;
 
 import static io.outboxcdc.sql.internal.task.store.SupportingTable.RELAY;
 import static io.outboxcdc.sql.internal.task.store.SupportingTable.SLOT;
 import static io.outboxcdc.sql.internal.task.store.SupportingTable.WAITING;
 
 /**
- * Finds an outbox's supporting tables by the end of their names, which no index of the catalog covers. It remembers its results,
+ * Finds outboxes by the end of their supporting tables' names, which no index of the catalog covers. It remembers the outboxes,
  * and usually reads only the relations created since. Not thread-safe.
  */
 final class SuffixSearch {
@@ -28,31 +32,24 @@ final class SuffixSearch {
     /** A full search also finds a renamed table, and one that was committed after another with a higher OID. */
     private static final Duration FULL_SEARCH_INTERVAL = Duration.ofMinutes(5);
 
+    private static final Comparator<TableName> BY_NAME =
+            Comparator.comparing(TableName::schema).thenComparing(TableName::table);
+
+    private static final List<SupportingTable> KINDS = List.of(SLOT, RELAY, WAITING);
+
     /** The OID is a literal, because a generic plan would scan the catalog. */
     private static final String NEWER = """
-            SELECT nspname, relname FROM pg_class c JOIN pg_namespace n ON n.oid = relnamespace
-            WHERE c.oid > '%d'::oid AND relkind IN ('r', 'v') AND relname ~ '.(%s|%s|%s)$'""";
+            SELECT (SELECT max(oid) FROM pg_class), ARRAY(SELECT relname::text FROM pg_class
+                WHERE oid > '%d'::oid AND relkind IN ('r', 'v') AND relname ~ '.(%s|%s|%s)$') AS names""";
 
-    private final Set<TableName> found = new LinkedHashSet<>();
+    private final Map<SupportingTable, Set<TableName>> found = new EnumMap<>(SupportingTable.class);
     private @Nullable Connection searchedOn;
+    private @Nullable OutboxStores searchedFor;
     private long fullSearchNanos;
     private long highestOid;
 
-    /** The tables of this kind that still exist. It must be the slot registry, the relay's instances, or the view of the holds. */
-    List<StoredTable> tables(Connection connection, SupportingTable kind) throws SQLException {
-        List<String> names =
-                search(connection, kind).map(TableName::table).distinct().toList();
-        return names.isEmpty() ? List.of() : OutboxStore.search(connection, kind, names);
-    }
-
-    /** The outboxes that the relations with this suffix would belong to. Some may have been dropped, or be unrelated to an outbox. */
-    List<TableName> outboxes(Connection connection, SupportingTable kind) throws SQLException {
-        return tables(connection, kind).stream()
-                .map(table -> table.outbox(TableName::new))
-                .toList();
-    }
-
-    private Stream<TableName> search(Connection connection, SupportingTable kind) throws SQLException {
+    /** Adds the outboxes that were installed since the last call. */
+    private void update(Connection connection) throws SQLException {
         // A new connection may lead to another server.
         if (!connection.equals(searchedOn) || System.nanoTime() - fullSearchNanos > FULL_SEARCH_INTERVAL.toNanos()) {
             searchedOn = connection;
@@ -60,14 +57,40 @@ final class SuffixSearch {
             highestOid = 0;
             found.clear();
         }
-        long highest = Sql.number(connection, "SELECT max(oid) FROM pg_class");
-        if (highest > highestOid) {
-            found.addAll(Sql.list(
-                    connection,
-                    NEWER.formatted(highestOid, SLOT.suffix(), RELAY.suffix(), WAITING.suffix()),
-                    row -> new TableName(row.getString(1), row.getString(2))));
+        Sql.forEach(connection, NEWER.formatted(highestOid, SLOT.suffix(), RELAY.suffix(), WAITING.suffix()), row -> {
+            for (SupportingTable kind : KINDS) {
+                add(connection, kind, Sql.array(row, "names"));
+            }
+            highestOid = row.getLong(1);
+        });
+    }
+
+    /** The outboxes that still have this table. It must be the slot registry, the relay's instances, or the view of the holds. */
+    List<TableName> outboxes(OutboxStores stores, SupportingTable kind) throws SQLException {
+        if (!stores.equals(searchedFor)) {
+            update(stores.connection());
+            searchedFor = stores;
         }
-        highestOid = highest;
-        return found.stream().filter(table -> table.table().endsWith(kind.suffix()));
+        Set<TableName> known = found.getOrDefault(kind, Set.of());
+        List<String> gone = new ArrayList<>();
+        for (TableName outbox : List.copyOf(known)) {
+            if (!stores.of(outbox).table(kind).exists()) {
+                known.remove(outbox);
+                gone.add(kind.nameBeside(outbox));
+            }
+        }
+        // Their schema may only have been renamed.
+        add(stores.connection(), kind, gone);
+        return List.copyOf(known);
+    }
+
+    private void add(Connection connection, SupportingTable kind, List<String> names) throws SQLException {
+        List<String> ofKind =
+                names.stream().filter(name -> name.endsWith(kind.suffix())).toList();
+        if (!ofKind.isEmpty()) {
+            for (StoredTable table : OutboxStore.search(connection, kind, ofKind)) {
+                found.computeIfAbsent(kind, _ -> new TreeSet<>(BY_NAME)).add(table.outbox(TableName::new));
+            }
+        }
     }
 }

@@ -2,6 +2,7 @@ package io.outboxcdc.health.read;
 
 import io.outboxcdc.health.state.Backlog;
 import io.outboxcdc.health.state.PublicationFacts;
+import io.outboxcdc.health.state.ServerFacts;
 import io.outboxcdc.pipeline.Poll;
 import io.outboxcdc.pipeline.Reading;
 import io.outboxcdc.pipeline.binding.Misdirection;
@@ -13,6 +14,7 @@ import io.outboxcdc.pipeline.kafka.TopicScanner;
 import io.outboxcdc.pipeline.model.ExpectedSlot;
 import io.outboxcdc.pipeline.model.Shard;
 import io.outboxcdc.pipeline.model.TransformChain;
+import io.outboxcdc.pipeline.postgres.OutboxStores;
 import io.outboxcdc.pipeline.postgres.Sql;
 import io.outboxcdc.pipeline.postgres.catalog.CatalogReader;
 import io.outboxcdc.pipeline.postgres.table.HeldCount;
@@ -21,6 +23,7 @@ import io.outboxcdc.pipeline.postgres.table.ParkedMessages;
 import io.outboxcdc.service.Daemons;
 import io.outboxcdc.sql.TableName;
 import io.outboxcdc.sql.internal.task.store.OutboxStore;
+import io.outboxcdc.sql.internal.task.store.SupportingTable;
 import org.apache.kafka.common.KafkaException;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -93,9 +96,9 @@ public final class UnresolvedCounts implements AutoCloseable {
     }
 
     /** Starts a read, unless one is running. */
-    public synchronized void refresh(Map<String, PublicationFacts> bySlot) {
+    public synchronized void refresh(ServerFacts server) {
         if (reading.isDone() && !thread.isShutdown()) {
-            reading = thread.submit(() -> read(bySlot));
+            reading = thread.submit(() -> read(server));
         }
     }
 
@@ -161,11 +164,16 @@ public final class UnresolvedCounts implements AutoCloseable {
                 waitByPipeline.getOrDefault(key, Duration.ZERO));
     }
 
-    private void read(Map<String, PublicationFacts> bySlot) {
+    private void read(ServerFacts server) {
+        Map<String, PublicationFacts> bySlot = server.publications();
         // Count held aggregates first, because the verdict can become healthy as soon as the parked messages are
         // counted.
         countHeld(bySlot);
-        countRelayLetters();
+        if (server.relay().isPresent()) {
+            countRelayLetters();
+        } else {
+            letters.remove("");
+        }
         Reading<ParkedMessages> messages = connection.attempt(ParkedMessages::read);
         messages.value().ifPresent(found -> {
             waitByPipeline.put(database.name(), found.longestWait(Set.of()));
@@ -177,12 +185,8 @@ public final class UnresolvedCounts implements AutoCloseable {
         });
         parkedByPipeline.put(
                 database.name(), logged("parked messages", messages.flatMap(found -> ParkedCount.of(found, Set.of()))));
-        List<String> schemas = connection
-                .attempt(open -> search.tables(open, SLOT).stream()
-                        .map(registry -> registry.outbox().schema())
-                        .toList())
-                .value()
-                .orElse(List.of());
+        List<String> schemas =
+                messages.value().filter(ParkedMessages::isEmpty).isPresent() ? List.of() : outboxSchemas();
         for (ExpectedSlot slot : database.slots()) {
             Set<String> foreign = new HashSet<>(schemas);
             Optional.ofNullable(bySlot.get(slot.slot()))
@@ -218,7 +222,8 @@ public final class UnresolvedCounts implements AutoCloseable {
      */
     private boolean countKeptRows(ExpectedSlot slot) {
         TableName outbox = slot.tableId();
-        Reading<Boolean> usesServer = connection.attempt(open -> TableReading.hasServerOffsets(open, outbox));
+        Reading<Boolean> usesServer = connection.attempt(open ->
+                OutboxStore.probe(open, outbox, SupportingTable.SERVER_OFFSET).exists());
         if (!usesServer.value().orElse(false)) {
             return false;
         }
@@ -234,7 +239,7 @@ public final class UnresolvedCounts implements AutoCloseable {
         Reading<Optional<Long>> count = connection.attempt(open -> {
             CatalogReader catalog = new CatalogReader(open);
             List<Long> counts = new ArrayList<>();
-            for (TableName outbox : search.outboxes(open, RELAY)) {
+            for (TableName outbox : search.outboxes(new OutboxStores(open), RELAY)) {
                 if (catalog.isOfRelay(outbox)
                         && OutboxStore.probe(open, outbox, KEPT_ROW).isReadable()) {
                     counts.add(Sql.number(open, "SELECT count(*) FROM " + KEPT_ROW.sql(open, outbox)));
@@ -257,8 +262,9 @@ public final class UnresolvedCounts implements AutoCloseable {
             putHeld(
                     database.name(),
                     "",
-                    connection.attempt(open -> HoldTables.of(open, search.outboxes(open, WAITING), false)
-                            .count(open, List.of())));
+                    connection.attempt(
+                            open -> HoldTables.of(open, search.outboxes(new OutboxStores(open), WAITING), false)
+                                    .count(open, List.of())));
         }
         for (ExpectedSlot slot : database.slots()) {
             PublicationFacts facts = bySlot.get(slot.slot());
@@ -266,13 +272,24 @@ public final class UnresolvedCounts implements AutoCloseable {
                 putHeld(
                         slot.key(),
                         slot.slot(),
-                        connection.attempt(open -> HoldTables.of(
+                        connection.attempt(open -> HoldTables.among(
                                         open,
-                                        facts.tables(slot),
+                                        facts.holdViews(),
+                                        _ -> true,
                                         facts.pipeline().requiresHolds())
                                 .count(open, List.of(slot.slot()))));
             }
         }
+    }
+
+    private List<String> outboxSchemas() {
+        return connection
+                .attempt(open -> search.outboxes(new OutboxStores(open), SLOT))
+                .value()
+                .orElse(List.of())
+                .stream()
+                .map(TableName::schema)
+                .toList();
     }
 
     private void putHeld(String key, String slot, Reading<HeldCount> count) {

@@ -5,11 +5,9 @@ import io.outboxcdc.health.state.ServerFacts.Holder;
 import io.outboxcdc.health.state.ServerFacts.Wal;
 import io.outboxcdc.health.state.SlotFacts;
 import io.outboxcdc.health.state.WalCleanup;
-import io.outboxcdc.pipeline.postgres.Sql;
 import io.outboxcdc.pipeline.postgres.catalog.ServerSettings;
 import io.outboxcdc.sql.internal.task.Lsn;
 
-import java.sql.Connection;
 import java.sql.ResultSet;
 import java.sql.SQLException;
 import java.util.Comparator;
@@ -51,9 +49,9 @@ record WalReading(Wal wal, List<Holder> processes, Map<String, Double> slotAges)
 
     private static final String NO_FILES = "(SELECT NULL::text AS name, 0 AS size, now() AS modification)";
 
-    static WalReading of(Connection connection, DatabaseTarget target, Capabilities server, ServerSettings settings)
-            throws SQLException {
-        String sql = SQL.formatted(
+    /** A query for one row. */
+    static String sql(Capabilities server) {
+        return SQL.formatted(
                 server.sql(Source.WAL_FILES, "pg_ls_waldir()", NO_FILES),
                 server.sql(Source.ARCHIVE_FILES, "pg_ls_archive_statusdir()", NO_FILES),
                 server.position("pg_current_wal_lsn()"),
@@ -66,11 +64,10 @@ record WalReading(Wal wal, List<Holder> processes, Map<String, Double> slotAges)
                         Source.CONTROL_FILE,
                         "pg_control_checkpoint()",
                         "(SELECT NULL::pg_lsn AS redo_lsn, now() AS checkpoint_time)"));
-        return Sql.list(
-                        connection,
-                        sql,
-                        row -> new WalReading(wal(row, target), processes(row, settings), slotAges(row)))
-                .get(0);
+    }
+
+    static WalReading of(ResultSet row, DatabaseTarget target, ServerSettings settings) throws SQLException {
+        return new WalReading(wal(row, target), processes(row, settings), slotAges(row));
     }
 
     /** All holders, largest first. */

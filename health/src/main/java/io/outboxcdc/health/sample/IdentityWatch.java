@@ -42,7 +42,7 @@ final class IdentityWatch {
     private final Sources sources;
     private final Map<Login, RepeatedQuestion<WorkerAnswer>> servers = new HashMap<>();
     private final Map<Brokers, RepeatedQuestion<FoundCluster>> clusterIds = new HashMap<>();
-    private final Map<String, ServerIdentity> own = new HashMap<>();
+
     private final Map<String, Optional<RecordedCluster>> records = new HashMap<>();
 
     /** The keys of those maps that this sample has used. */
@@ -108,7 +108,8 @@ final class IdentityWatch {
     /** {@code onlyThisServer} ignores a connector of another server, as on a Connect cluster that teams share. */
     private Optional<Misdirection> ofConnector(
             Database database, ClusterStatus cluster, ConnectorFacts connector, boolean onlyThisServer) {
-        return identity(database)
+        return sources.database(database.name())
+                .identity()
                 .filter(any -> !connector.pipeline().readsBinlog())
                 .flatMap(server -> answer(database, cluster, connector, server, onlyThisServer)
                         .filter(read -> !onlyThisServer || read.started().equals(server.started()))
@@ -141,13 +142,6 @@ final class IdentityWatch {
                             source)
                     .flatMap(found -> PipelineIdentity.ofKafka(recorded, found, client));
         });
-    }
-
-    private Optional<ServerIdentity> identity(Database database) {
-        if (database.answers() && used.add(database)) {
-            sources.database(database.name()).identity().value().ifPresent(found -> own.put(database.name(), found));
-        }
-        return Optional.ofNullable(own.get(database.name()));
     }
 
     /** Only a refusal or a misdirection is asked about again, because each question is a login with the connector's password. */

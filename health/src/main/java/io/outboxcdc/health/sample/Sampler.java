@@ -21,6 +21,7 @@ import io.outboxcdc.pipeline.connect.reader.SlotPosition.Outlook;
 import io.outboxcdc.pipeline.model.ExpectedSlot;
 import io.outboxcdc.pipeline.model.ExpectedSlot.ConnectorRef;
 import io.outboxcdc.pipeline.postgres.slot.ComparisonResult;
+import io.outboxcdc.sql.internal.task.ConnectorOffset;
 import io.outboxcdc.sql.internal.task.LetterOrigin;
 import io.outboxcdc.sql.internal.task.Lsn;
 import io.outboxcdc.sql.internal.task.OffsetKey;
@@ -53,9 +54,6 @@ public final class Sampler {
 
     /** The slots of each database, as of its last successful sample. */
     private final Map<String, List<ExpectedSlot>> watched = new LinkedHashMap<>();
-
-    /** How far this clock is ahead of each database's, as last measured. */
-    private final Map<String, Duration> clockOffsets = new HashMap<>();
 
     /** By slot key, whether the previous sample expects the slot to advance. It helps to skip offset requests. */
     private final Map<String, Outlook> outlooks = new HashMap<>();
@@ -121,14 +119,11 @@ public final class Sampler {
         // Slots, offsets, end of the WAL: in this order, concurrent progress cannot look like a mismatch.
         Map<String, Reading<ServerFacts>> servers = sources.readDatabases();
         Map<String, ClusterStatus> clusters = sources.readClusters(slotPositions(servers), letterOrigins(servers));
-        Map<String, Optional<Lsn>> walEnds = sources.readHeads();
+        Map<String, Optional<Lsn>> walEnds = walEnds(servers, clusters);
 
         // The comparison also updates identity.ownConnector, which all later steps rely on.
         Misdirections misdirections = identity.compare(servers, clusters);
         clusters.replaceAll((name, cluster) -> misdirections.hideFrom(cluster));
-        if (clusters.values().stream().anyMatch(cluster -> cluster.kafka().isPresent())) {
-            servers.forEach(this::measureClockOffset);
-        }
         servers.replaceAll((name, reading) -> reading.map(server -> selection.rereadPublications(name, server)));
 
         Instant now = clock.instant();
@@ -158,6 +153,24 @@ public final class Sampler {
         }
         Duration elapsed = Duration.between(begin, now);
         return new HealthSample(now, elapsed, databases, slots, List.copyOf(clusters.values()), List.of(), reported);
+    }
+
+    /** The end of a database's WAL is read again only if an offset has passed it, because no other comparison could change. */
+    private Map<String, Optional<Lsn>> walEnds(
+            Map<String, Reading<ServerFacts>> servers, Map<String, ClusterStatus> clusters) {
+        List<Lsn> offsets = clusters.values().stream()
+                .flatMap(cluster -> cluster.lastKnown().values().stream())
+                .flatMap(connector ->
+                        connector
+                                .offset()
+                                .value()
+                                .flatMap(stored -> stored.flatMap(ConnectorOffset::farthest))
+                                .stream())
+                .toList();
+        return sources.readHeads(database -> Objects.requireNonNull(servers.get(database))
+                .value()
+                .map(ServerFacts::head)
+                .filter(head -> offsets.stream().noneMatch(offset -> offset.isAfter(head))));
     }
 
     /** The positions of the configured slots, by cluster and connector name. */
@@ -210,13 +223,6 @@ public final class Sampler {
         return sample.standstill().isZero() ? Outlook.IDLE : Outlook.ADVANCE;
     }
 
-    /** The offset corrects the age of the heartbeats that are read from Kafka. */
-    private void measureClockOffset(String database, Reading<ServerFacts> reading) {
-        Optional<Instant> time =
-                reading.flatMap(any -> sources.database(database).time()).value();
-        time.ifPresent(theirs -> clockOffsets.put(database, Duration.between(theirs, clock.instant())));
-    }
-
     /** Adds what Connect and Kafka report about the slot's connector. */
     private Evaluator.Input input(
             ExpectedSlot slot, Map<String, ClusterStatus> clusters, Misdirections wrong, Instant now) {
@@ -234,7 +240,8 @@ public final class Sampler {
                     Optional.of(foreign));
         }
         ClusterStatus cluster = Objects.requireNonNull(clusters.get(connector.cluster()));
-        Duration ahead = clockOffsets.getOrDefault(slot.database(), Duration.ZERO);
+        // This corrects the age of the heartbeats that are read from Kafka.
+        Duration ahead = sources.database(slot.database()).clockOffset();
         Optional<Reading<KafkaFacts>> kafka = cluster.kafkaOf(connector.name())
                 .filter(any -> !wrong.kafka().containsKey(connector))
                 .filter(any -> sources.cluster(cluster.name()).readsHeartbeats(connector.name()))

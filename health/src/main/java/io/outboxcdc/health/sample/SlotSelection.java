@@ -39,7 +39,7 @@ record SlotSelection(Sources sources, Evaluator evaluator, IdentityWatch identit
                 // An unreadable publication is left out, so that it counts as unknown and not as broken.
                 bySlot.remove(slot.slot());
                 sources.database(database)
-                        .publication(slot, deployed.get())
+                        .publication(slot, deployed.get(), server)
                         .value()
                         .ifPresent(found -> bySlot.put(slot.slot(), found));
             } else if (deployed.isEmpty() && known != null && mayBeWrongDefault(known, slot, server)) {

@@ -47,8 +47,10 @@ public final class Sources implements AutoCloseable {
         return concurrently(databases, PostgresReader::read);
     }
 
-    Map<String, Optional<Lsn>> readHeads() {
-        return concurrently(databases, PostgresReader::head);
+    /** Reads the end of each database's WAL, unless it is {@code known}. */
+    Map<String, Optional<Lsn>> readHeads(Function<String, Optional<Lsn>> known) {
+        return concurrently(
+                databases, reader -> known.apply(reader.target().name()).or(reader::head));
     }
 
     /** {@code slots} has the slots' positions, and {@code origins} their databases, by cluster and connector name. */

@@ -49,7 +49,13 @@ public final class AcceptedFilter {
             codes.remove(CODE);
         }
         return new PublicationFacts(
-                facts.pipeline(), facts.catalog(), codes, facts.writes(), facts.marks(), facts.change());
+                facts.pipeline(),
+                facts.catalog(),
+                codes,
+                facts.writes(),
+                facts.marks(),
+                facts.change(),
+                facts.holdViews());
     }
 
     /** The filters that the audit must respect; empty while the slot accepts one that has not been read. */

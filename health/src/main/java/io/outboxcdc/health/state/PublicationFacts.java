@@ -11,6 +11,7 @@ import io.outboxcdc.pipeline.postgres.catalog.CatalogTable;
 import io.outboxcdc.pipeline.postgres.slot.ComparisonMark;
 import io.outboxcdc.pipeline.postgres.slot.PublicationChange;
 import io.outboxcdc.sql.TableName;
+import io.outboxcdc.sql.internal.task.store.StoredTable;
 
 import java.util.Comparator;
 import java.util.List;
@@ -29,7 +30,8 @@ public record PublicationFacts(
         Set<String> accepted,
         Optional<OutboxWrites> writes,
         ComparisonMark.Marks marks,
-        PublicationChange change) {
+        PublicationChange change,
+        List<StoredTable> holdViews) {
 
     static final String ROW_FILTER = "PUBLICATION_ROW_FILTER";
 

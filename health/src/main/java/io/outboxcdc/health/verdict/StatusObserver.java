@@ -190,7 +190,7 @@ public final class StatusObserver implements AutoCloseable {
                 .max(Comparator.naturalOrder())
                 .orElseThrow());
         Observation first = healthSample.slots().get(0).observation();
-        first.server().value().ifPresent(server -> counts.refresh(server.publications()));
+        first.server().value().ifPresent(counts::refresh);
         Optional<InsertCount> inserts = first.outbox().flatMap(OutboxFacts::inserts);
         // The first sample may not know all tables yet.
         boolean atOnce = settled && !wait.isZero();

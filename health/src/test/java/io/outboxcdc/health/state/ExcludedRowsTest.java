@@ -6,6 +6,7 @@ import io.outboxcdc.pipeline.postgres.slot.ComparisonResult;
 import io.outboxcdc.pipeline.postgres.slot.PublicationChange;
 import org.junit.jupiter.api.Test;
 
+import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
@@ -105,7 +106,8 @@ class ExcludedRowsTest {
                 Set.of(PublicationFacts.ROW_FILTER),
                 filtered.writes(),
                 filtered.marks(),
-                filtered.change());
+                filtered.change(),
+                List.of());
 
         assertThat(after(INTACT, filtered, accepted).fault()).isEmpty();
         assertThat(after(INTACT, filtered, INTACT).fault()).isPresent();
@@ -130,6 +132,7 @@ class ExcludedRowsTest {
 
     private static PublicationFacts with(PublicationFacts facts, Marks marks, long lastChange, long next) {
         PublicationChange change = new PublicationChange(lastChange, 0, next, next);
-        return new PublicationFacts(facts.pipeline(), facts.catalog(), facts.accepted(), facts.writes(), marks, change);
+        return new PublicationFacts(
+                facts.pipeline(), facts.catalog(), facts.accepted(), facts.writes(), marks, change, List.of());
     }
 }

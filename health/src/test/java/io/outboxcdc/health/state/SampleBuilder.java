@@ -878,6 +878,7 @@ public final class SampleBuilder {
                 accepted,
                 writes,
                 ComparisonMark.Marks.NONE,
-                PublicationChange.NONE);
+                PublicationChange.NONE,
+                List.of());
     }
 }

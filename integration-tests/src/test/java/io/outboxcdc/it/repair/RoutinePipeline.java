@@ -12,6 +12,7 @@ import io.outboxcdc.pipeline.postgres.Sql;
 import io.outboxcdc.service.PostgresUrl;
 import io.outboxcdc.stack.LocalStack;
 
+import java.sql.Connection;
 import java.sql.SQLException;
 import java.time.Duration;
 import java.util.HashMap;
@@ -122,10 +123,13 @@ final class RoutinePipeline implements AutoCloseable {
                 new ConnectClient(own.stack.connectUrl(), Optional.empty(), Optional.empty(), RepairPipeline.SOON)
                         .config(own.name)
                         .orElseThrow());
-        audit.round(
-                deployed,
-                acceptedFilters,
-                () -> new KafkaTopicLog(Map.of("bootstrap.servers", own.stack.bootstrapServers()), deployed));
+        try (Connection connection = audit.connect()) {
+            audit.round(
+                    connection,
+                    deployed,
+                    acceptedFilters,
+                    () -> new KafkaTopicLog(Map.of("bootstrap.servers", own.stack.bootstrapServers()), deployed));
+        }
     }
 
     /** Runs rounds until all rows so far have been compared. */

@@ -7,9 +7,11 @@ import io.outboxcdc.health.metric.MaintenanceCounts;
 import io.outboxcdc.monitor.config.Configuration;
 import io.outboxcdc.monitor.config.Configuration.UpkeepTarget;
 import io.outboxcdc.pipeline.Problem;
+import io.outboxcdc.pipeline.postgres.KeptSession;
 import io.outboxcdc.pipeline.postgres.Sql;
 import io.outboxcdc.pipeline.postgres.table.RetentionCheck;
 import io.outboxcdc.service.Job;
+import io.outboxcdc.service.PostgresUrl;
 import io.outboxcdc.sql.TableName;
 import io.outboxcdc.sql.internal.task.store.Home;
 import org.postgresql.ds.PGSimpleDataSource;
@@ -65,7 +67,12 @@ public final class UpkeepSchedule implements AutoCloseable {
 
     /** Runs the first rounds at once. */
     public void start() {
-        targets.forEach(target -> jobs.add(Job.every(APPLICATION_NAME, target.interval(), () -> round(target))));
+        for (UpkeepTarget target : targets) {
+            KeptSession session = new KeptSession(
+                    PostgresUrl.parse(target.jdbcUrl(), Map.of()),
+                    () -> dataSource(target).getConnection());
+            jobs.add(Job.every(APPLICATION_NAME, target.interval(), () -> round(target, session), session::close));
+        }
     }
 
     /** The outcomes of the runs, by database. */
@@ -79,10 +86,10 @@ public final class UpkeepSchedule implements AutoCloseable {
         jobs.forEach(Job::close);
     }
 
-    private void round(UpkeepTarget target) throws InterruptedException {
+    private void round(UpkeepTarget target, KeptSession session) throws InterruptedException {
         try {
             try {
-                outboxes(target);
+                outboxes(target, session);
             } finally {
                 inbox(target);
             }
@@ -98,11 +105,15 @@ public final class UpkeepSchedule implements AutoCloseable {
     }
 
     /** Maintains each outbox. An outbox that fails must not keep the others from getting their partitions. */
-    private void outboxes(UpkeepTarget target) throws SQLException, InterruptedException {
+    private void outboxes(UpkeepTarget target, KeptSession session) throws SQLException, InterruptedException {
+        List<TableName> tables = new ArrayList<>(target.outboxes());
+        if (tables.isEmpty()) {
+            session.use(connection -> tables.addAll(installedOutboxes(connection)));
+        }
         SQLException failure = null;
-        for (TableName table : target.outboxes().isEmpty() ? installedOutboxes(target) : target.outboxes()) {
+        for (TableName table : tables) {
             try {
-                outbox(target, table);
+                session.use(connection -> outbox(connection, target, table));
             } catch (SQLException e) {
                 failure = e;
             }
@@ -112,34 +123,31 @@ public final class UpkeepSchedule implements AutoCloseable {
         }
     }
 
-    private static List<TableName> installedOutboxes(UpkeepTarget target) throws SQLException {
-        try (Connection connection = dataSource(target).getConnection()) {
-            List<TableName> found =
-                    Sql.list(connection, INSTALLED_OUTBOXES, row -> new TableName(row.getString(1), row.getString(2)));
-            return found.isEmpty() ? List.of(TableName.OUTBOX) : found;
-        }
+    private static List<TableName> installedOutboxes(Connection connection) throws SQLException {
+        List<TableName> found =
+                Sql.list(connection, INSTALLED_OUTBOXES, row -> new TableName(row.getString(1), row.getString(2)));
+        return found.isEmpty() ? List.of(TableName.OUTBOX) : found;
     }
 
-    private void outbox(UpkeepTarget target, TableName table) throws SQLException, InterruptedException {
-        try (Connection connection = dataSource(target).getConnection()) {
-            letters.run(connection, target.database(), table);
-            List<UpkeepStep> steps = keepsRows.test(target.database(), table)
-                    ? OutboxUpkeep.roundWithoutRetention(connection, table)
-                    : OutboxUpkeep.round(connection, table);
-            for (UpkeepStep step : steps) {
-                if (step.kind() == UpkeepStep.Kind.KEPT) {
-                    // Only a debug message, because it repeats in every run and outbox_partition records it too.
-                    LOG.debug("The {}: {}", target, step);
-                } else {
-                    LOG.info("The {}: {}", target, step);
-                }
+    private void outbox(Connection connection, UpkeepTarget target, TableName table)
+            throws SQLException, InterruptedException {
+        letters.run(connection, target.database(), table);
+        List<UpkeepStep> steps = keepsRows.test(target.database(), table)
+                ? OutboxUpkeep.roundWithoutRetention(connection, table)
+                : OutboxUpkeep.round(connection, table);
+        for (UpkeepStep step : steps) {
+            if (step.kind() == UpkeepStep.Kind.KEPT) {
+                // Only a debug message, because it repeats in every run and outbox_partition records it too.
+                LOG.debug("The {}: {}", target, step);
+            } else {
+                LOG.info("The {}: {}", target, step);
             }
-            // This counts as a failure, because nothing else would alert while the outbox grows.
-            Optional<Problem> unaudited = new RetentionCheck(connection, table).missingAudit();
-            if (unaudited.isPresent()) {
-                throw new SQLException(
-                        unaudited.get().cause() + ". " + unaudited.get().fix());
-            }
+        }
+        // This counts as a failure, because nothing else would alert while the outbox grows.
+        Optional<Problem> unaudited = new RetentionCheck(connection, table).missingAudit();
+        if (unaudited.isPresent()) {
+            throw new SQLException(
+                    unaudited.get().cause() + ". " + unaudited.get().fix());
         }
     }
 

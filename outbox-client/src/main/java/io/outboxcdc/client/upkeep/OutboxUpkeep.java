@@ -5,6 +5,7 @@ import io.outboxcdc.sql.TableName;
 import io.outboxcdc.sql.internal.Poolers;
 import io.outboxcdc.sql.internal.task.Jdbc;
 import io.outboxcdc.sql.internal.task.Jdbc.RowMapper;
+import io.outboxcdc.sql.internal.task.store.Home;
 import io.outboxcdc.sql.internal.task.store.OutboxStore;
 import org.jspecify.annotations.Nullable;
 
@@ -41,6 +42,7 @@ public final class OutboxUpkeep {
 
     private final Connection connection;
     private final TableName table;
+    private final Home home;
     private final boolean pooled;
     private final List<UpkeepStep> steps = new ArrayList<>();
 
@@ -51,6 +53,7 @@ public final class OutboxUpkeep {
         }
         this.pooled = Poolers.adapt(connection);
         this.table = table;
+        this.home = OutboxStore.locate(connection, table);
         this.connection = connection;
     }
 
@@ -229,8 +232,8 @@ public final class OutboxUpkeep {
     }
 
     /** Inserts the name of one of the outbox's supporting tables or functions. */
-    private String sql(String template, String suffix) throws SQLException {
-        return template.formatted(OutboxStore.locate(connection, table).sql(suffix));
+    private String sql(String template, String suffix) {
+        return template.formatted(home.sql(suffix));
     }
 
     private <T> T one(String query, RowMapper<T> mapper, Object... parameters) throws SQLException {

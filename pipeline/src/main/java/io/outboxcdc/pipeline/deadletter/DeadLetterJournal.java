@@ -31,7 +31,8 @@ public record DeadLetterJournal(Connection connection, TableName table, boolean 
 
     public static DeadLetterJournal of(Connection connection, TableName outbox) throws SQLException {
         StoredTable journal = OutboxStore.probe(connection, outbox, DEAD_LETTER);
-        return new DeadLetterJournal(connection, outbox.related(connection, DEAD_LETTER), journal.exists());
+        return new DeadLetterJournal(
+                connection, new TableName(journal.home().schema(), DEAD_LETTER.nameBeside(outbox)), journal.exists());
     }
 
     /** The {@linkplain DeadLetter#fingerprint fingerprints} of all letters of discarded events, including those of earlier redrives. */

@@ -55,10 +55,13 @@ public final class DeadLetterReader {
     /** Counts unresolved letters by reason. Reads only records that are newer than both the journals and the previous call. */
     public Map<String, Long> unresolved(Connection connection, List<TableName> outboxes, Collection<String> topics)
             throws SQLException {
-        Map<TableName, DeadLetterJournal> journals = journals(connection, outboxes);
+        // A partition that has never had a record has no entry in a journal either.
+        List<Range> ranges =
+                kafka.ranges(topics).stream().filter(range -> range.end() > 0).toList();
+        Map<TableName, DeadLetterJournal> journals = ranges.isEmpty() ? Map.of() : journals(connection, outboxes);
         Map<String, Long> total = new TreeMap<>();
         Map<Tail, Counted> current = new HashMap<>();
-        for (Range range : kafka.ranges(topics)) {
+        for (Range range : ranges) {
             Map<TableName, Long> starts = new HashMap<>();
             for (Map.Entry<TableName, DeadLetterJournal> journal : journals.entrySet()) {
                 long end = journal.getValue().end(range);

@@ -8,6 +8,7 @@ import io.outboxcdc.pipeline.model.Shard;
 import io.outboxcdc.pipeline.postgres.Sql;
 import io.outboxcdc.sql.TableName;
 import io.outboxcdc.sql.internal.task.store.OutboxStore;
+import io.outboxcdc.sql.internal.task.store.StoredTable;
 import org.apache.kafka.common.KafkaException;
 import org.apache.kafka.common.TopicPartition;
 
@@ -40,8 +41,9 @@ public record KeptRows(Connection connection, TableName outbox) {
      */
     public static Optional<KeptRows> of(Connection connection, TableName outbox, Optional<Pipeline> connector)
             throws SQLException {
-        TableName table = outbox.related(connection, KEPT_ROW);
-        boolean usable = OutboxStore.probe(connection, outbox, KEPT_ROW).allows("DELETE")
+        StoredTable stored = OutboxStore.probe(connection, outbox, KEPT_ROW);
+        TableName table = new TableName(stored.home().schema(), KEPT_ROW.nameBeside(outbox));
+        boolean usable = stored.allows("DELETE")
                 && !(connector.map(pipeline -> pipeline.isOutbox(table)).orElse(true)
                         && Sql.isTrue(
                                 connection,
@@ -100,7 +102,7 @@ public record KeptRows(Connection connection, TableName outbox) {
         }
         if (store.table(RETENTION_MARK).has("column_versions")) {
             // Record column changes first, because a scan releases only the entries that precede it.
-            Sql.execute(connection, "SELECT " + related("look_at_columns") + "()");
+            Sql.execute(connection, "SELECT " + store.home().sql("look_at_columns") + "()");
         }
         String start = Sql.text(connection, "SELECT clock_timestamp()::text");
         try (TopicScanner kafka = new TopicScanner(client);
@@ -120,11 +122,7 @@ public record KeptRows(Connection connection, TableName outbox) {
                     .map(name -> Shard.of(name).base());
             if (complete && slot.isPresent()) {
                 Sql.execute(
-                        connection,
-                        MARK_CHECKED.formatted(LARGE_ROW.sql(connection, outbox)),
-                        slot.get(),
-                        start,
-                        slot.get());
+                        connection, MARK_CHECKED.formatted(store.home().sql(LARGE_ROW)), slot.get(), start, slot.get());
             }
         }
     }

@@ -281,7 +281,8 @@ final class Engine {
                 Set.of(),
                 Optional.of(new OutboxWrites(sample.events(), sample.events())),
                 ComparisonMark.Marks.NONE,
-                PublicationChange.NONE);
+                PublicationChange.NONE,
+                List.of());
     }
 
     private static Evaluator evaluator() {

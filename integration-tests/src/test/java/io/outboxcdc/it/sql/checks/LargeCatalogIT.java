@@ -20,6 +20,7 @@ import org.junit.jupiter.params.provider.CsvSource;
 
 import java.sql.Connection;
 import java.time.Duration;
+import java.util.List;
 import java.util.Map;
 import java.util.Set;
 
@@ -39,18 +40,16 @@ class LargeCatalogIT extends AuditedDatabase {
     private static final String COSTLIEST =
             "SELECT concat_ws(' ', shared_blks_hit, calls, right(regexp_replace(query, '\\s+', ' ', 'g'), 200))"
                     + STATEMENTS + " ORDER BY shared_blks_hit DESC LIMIT 10";
+    private static final String COMMONEST =
+            "SELECT concat_ws(' ', calls, shared_blks_hit, round(total_exec_time), left(regexp_replace(query, '\\s+', ' ', 'g'), 130))"
+                    + STATEMENTS + " ORDER BY calls DESC";
     private static final int SAMPLES = 12;
     private static final String INCLUDE_LIST = "transforms.outbox.table.include.list";
 
     @Test
     void samplesAndAuditRoundsReadNoMoreBesideManyTables() throws Exception {
-        try (EmbeddedServer server = EmbeddedServer.start(version.server()
-                .setServerConfig("wal_level", "logical")
-                .setServerConfig("synchronous_commit", "on")
-                .setServerConfig("shared_preload_libraries", "pg_stat_statements"))) {
-            database = TestDatabase.create(server, "large");
-            database.run("CREATE EXTENSION pg_stat_statements");
-            start();
+        try (EmbeddedServer server = countingServer()) {
+            installOn(server);
             connector.put(INCLUDE_LIST, "public.outbox,public.events_.*");
             long small = pagesPerSample();
 
@@ -60,6 +59,21 @@ class LargeCatalogIT extends AuditedDatabase {
             System.out.println("Pages per sample and round: " + small + ", then " + large);
             // The catalog's indexes grow from two levels to three. One scan of pg_class would exceed this.
             assertThat(large).as("%s", database.query(COSTLIEST)).isBetween(1L, small * 3 / 2);
+        }
+    }
+
+    @Test
+    void aSampleAndAnAuditRoundRepeatFewReads() throws Exception {
+        try (EmbeddedServer server = countingServer()) {
+            installOn(server);
+
+            pagesPerSample();
+
+            List<String> statements = database.query(COMMONEST);
+
+            assertThat(Long.parseLong(database.one("SELECT sum(calls)" + STATEMENTS)) / SAMPLES)
+                    .as("%s", statements)
+                    .isLessThan(125);
         }
     }
 
@@ -96,6 +110,19 @@ class LargeCatalogIT extends AuditedDatabase {
         }
     }
 
+    private EmbeddedServer countingServer() throws Exception {
+        return EmbeddedServer.start(version.server()
+                .setServerConfig("wal_level", "logical")
+                .setServerConfig("synchronous_commit", "on")
+                .setServerConfig("shared_preload_libraries", "pg_stat_statements"));
+    }
+
+    private void installOn(EmbeddedServer server) throws Exception {
+        database = TestDatabase.create(server, "large");
+        database.run("CREATE EXTENSION pg_stat_statements");
+        start();
+    }
+
     /** Without the first sample, which searches the whole catalog. */
     private long pagesPerSample() throws Exception {
         database.run("ANALYZE pg_class, pg_attribute, pg_type, pg_depend");
@@ -103,7 +130,7 @@ class LargeCatalogIT extends AuditedDatabase {
         try (PostgresReader reader = new PostgresReader(target);
                 UnresolvedCounts counts = new UnresolvedCounts(target, slot -> Map.of())) {
             for (int i = 0; i <= SAMPLES; i++) {
-                counts.refresh(reader.read().value().orElseThrow().publications());
+                counts.refresh(reader.read().value().orElseThrow());
                 counts.await(Duration.ofMinutes(1));
                 deliver(1);
                 confirm("%");

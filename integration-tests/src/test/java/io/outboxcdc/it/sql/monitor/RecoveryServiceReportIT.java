@@ -9,6 +9,7 @@ import io.outboxcdc.pipeline.postgres.AdvisoryLock;
 import io.outboxcdc.pipeline.postgres.slot.Presence;
 import io.outboxcdc.pipeline.postgres.slot.ServiceReport;
 import io.outboxcdc.sql.TableName;
+import io.outboxcdc.sql.internal.task.store.OutboxStore;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
@@ -100,7 +101,7 @@ class RecoveryServiceReportIT extends EachPostgresVersion {
     }
 
     private static Optional<ServiceReport> read(Connection connection, String slot) throws SQLException {
-        return ServiceReport.read(connection, TableName.OUTBOX, slot);
+        return ServiceReport.read(OutboxStore.open(connection, TableName.OUTBOX), slot);
     }
 
     private static String step(DiscoveredPipelines monitor) {

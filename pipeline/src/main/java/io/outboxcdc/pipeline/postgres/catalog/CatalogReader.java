@@ -34,33 +34,40 @@ public final class CatalogReader {
 
     /** Reads everything that the checks need. The {@code expected} tables count as outboxes whatever the connector captures. */
     public Catalog read(Pipeline pipeline, TableName... expected) throws SQLException {
+        return read(pipeline, server(), slot(pipeline.slot().orElse("")), expected);
+    }
+
+    /** The same for a caller that has just read the server's settings and the pipeline's slot. */
+    public Catalog read(Pipeline pipeline, ServerSettings server, Optional<ReplicationSlot> slot, TableName... expected)
+            throws SQLException {
         TableSelection selection = new TableSelection(pipeline, List.of(expected));
         List<CatalogTable> tables = tables(selection);
-        String slot = pipeline.slot().orElse("");
-        String role = pipeline.role().orElse("");
-        Optional<Publication> publication = Sql.first(
-                connection,
-                with + CatalogSql.PUBLICATION,
-                CatalogReader::publication,
-                pipeline.publication().orElse(""),
-                slot);
-        if (publication.filter(Publication::youngerThanSlot).isPresent()) {
-            publication = Optional.of(PublicationAge.review(publication.get(), connection, slot, tables));
-        }
-        return new Catalog(
-                connection.getCatalog(),
-                Sql.text(connection, "SHOW server_encoding"),
-                server(),
-                tables,
-                selection.missing(tables),
-                publication,
-                slot(slot),
-                Sql.first(
+        String slotName = pipeline.slot().orElse("");
+        String publicationName = pipeline.publication().orElse("");
+        RowMapper<Catalog> catalog = row -> {
+            Optional<Publication> publication = publication(row);
+            if (publication.filter(Publication::youngerThanSlot).isPresent()) {
+                publication = Optional.of(PublicationAge.review(publication.get(), connection, slotName, tables));
+            }
+            return new Catalog(
+                    connection.getCatalog(),
+                    row.getString("encoding"),
+                    server,
+                    tables,
+                    selection.missing(tables),
+                    publication,
+                    slot,
+                    role(row),
+                    new ShardReader(connection).publications(publicationName, Sql.array(row, "publications")));
+        };
+        return Sql.list(
                         connection,
-                        CatalogSql.ROLE,
-                        row -> new Role(role, row.getBoolean(1), row.getBoolean(2), row.getBoolean(3)),
-                        role),
-                new ShardReader(connection).publications(pipeline.publication().orElse("")));
+                        with + CatalogSql.PIPELINE,
+                        catalog,
+                        publicationName,
+                        slotName,
+                        pipeline.role().orElse(""))
+                .getFirst();
     }
 
     public ServerSettings server() throws SQLException {
@@ -159,12 +166,23 @@ public final class CatalogReader {
                 row.getBoolean("published"));
     }
 
-    private static Publication publication(ResultSet row) throws SQLException {
-        return new Publication(
+    private static Optional<Role> role(ResultSet row) throws SQLException {
+        String name = row.getString("rolname");
+        return name == null
+                ? Optional.empty()
+                : Optional.of(new Role(
+                        name, row.getBoolean("rolcanlogin"), row.getBoolean("replicates"), row.getBoolean("at_limit")));
+    }
+
+    private static Optional<Publication> publication(ResultSet row) throws SQLException {
+        if (row.getString("oid") == null) {
+            return Optional.empty();
+        }
+        return Optional.of(new Publication(
                 row.getLong("oid"),
                 Sql.array(row, "operations"),
                 row.getBoolean("pubviaroot"),
                 row.getBoolean("wildcard") ? Optional.empty() : Optional.of(Set.copyOf(Sql.array(row, "tables"))),
-                row.getBoolean("younger"));
+                row.getBoolean("younger")));
     }
 }

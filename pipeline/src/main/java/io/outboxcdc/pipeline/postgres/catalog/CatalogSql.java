@@ -9,27 +9,25 @@ import static io.outboxcdc.sql.internal.task.store.SupportingTable.SLOT;
  */
 final class CatalogSql {
 
-    static final String ROLE = """
-            SELECT r.rolcanlogin, r.rolreplication OR r.rolsuper OR EXISTS (
-                SELECT FROM pg_roles m WHERE m.rolname = 'rds_replication' AND pg_has_role(r.oid, m.oid, 'MEMBER')),
-                r.rolconnlimit >= 0 AND NOT r.rolsuper AND r.rolconnlimit <= (
-                    SELECT count(*) FROM pg_stat_activity WHERE usesysid = r.oid AND backend_type IS DISTINCT FROM 'walsender')
-            FROM pg_roles r WHERE r.rolname = ?
-            """;
-
     static final String PUBLISHED = """
             SELECT nspname, relname FROM pg_publication p JOIN pg_publication_rel ON prpubid = p.oid
             JOIN pg_class c ON c.oid = prrelid JOIN pg_namespace n ON n.oid = relnamespace WHERE pubname = ? ORDER BY c.oid
             """;
 
-    static final String PUBLICATION = """
-            SELECT p.oid, p.pubviaroot, p.puballtables OR EXISTS (SELECT FROM schemas) AS wildcard,
+    /** One row with all that a pipeline has once. The columns of a missing publication or role are NULL. */
+    static final String PIPELINE = """
+            SELECT current_setting('server_encoding') AS encoding, ARRAY(SELECT pubname::text FROM pg_publication) AS publications,
+                p.oid, p.pubviaroot, p.puballtables OR EXISTS (SELECT FROM schemas) AS wildcard,
                 ARRAY(SELECT o FROM unnest('{insert,update,delete,truncate}'::text[]) o
                     WHERE to_jsonb(p) ->> ('pub' || o) = 'true') AS operations,
                 ARRAY(SELECT c.relname::text FROM members m JOIN pg_class c ON c.oid = m.prrelid WHERE m.prpubid = p.oid) AS tables,
                 (SELECT age(p.xmin) BETWEEN 0 AND age(catalog_xmin) FROM pg_replication_slots
-                    WHERE slot_name = ? AND database = current_database()) AS younger
-            FROM pub p
+                    WHERE slot_name = ? AND database = current_database()) AS younger,
+                r.rolname, r.rolcanlogin, r.rolreplication OR r.rolsuper OR EXISTS (
+                    SELECT FROM pg_roles m WHERE m.rolname = 'rds_replication' AND pg_has_role(r.oid, m.oid, 'MEMBER')) AS replicates,
+                r.rolconnlimit >= 0 AND NOT r.rolsuper AND r.rolconnlimit <= (
+                    SELECT count(*) FROM pg_stat_activity WHERE usesysid = r.oid AND backend_type IS DISTINCT FROM 'walsender') AS at_limit
+            FROM (SELECT) AS one LEFT JOIN pub p ON true LEFT JOIN pg_roles r ON r.rolname = ?
             """;
 
     /** Precedes {@link #RELATIONS}, and selects every table. */

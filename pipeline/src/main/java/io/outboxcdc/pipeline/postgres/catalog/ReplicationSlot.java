@@ -32,7 +32,8 @@ public record ReplicationSlot(
                 coalesce(s.wal_status, '') AS wal_status, j ->> 'invalidation_reason' AS invalidation_reason,
                 j ->> 'conflicting' AS conflicting, j ->> 'failover' AS failover, j ->> 'inactive_since' AS inactive_since,
                 (j ->> 'synced')::boolean AND pg_is_in_recovery() AS synced,
-                s.restart_lsn, s.confirmed_flush_lsn, s.slot_name, s.safe_wal_size, s.catalog_xmin, s.temporary
+                s.restart_lsn, s.confirmed_flush_lsn, s.slot_name, s.safe_wal_size, s.temporary,
+                coalesce(age(s.xmin), 0) AS xmin_age, coalesce(age(s.catalog_xmin), 0) AS catalog_xmin_age
             FROM pg_replication_slots s CROSS JOIN to_jsonb(s) j LEFT JOIN pg_stat_activity a ON a.pid = s.active_pid
             """;
 

@@ -25,21 +25,21 @@ public record ServerSettings(
         int usedWalSenders,
         boolean connectionsTaken) {
 
-    static final String SQL = """
-            WITH s AS (SELECT name, setting FROM pg_settings)
+    /** It avoids {@code pg_settings}, which formats every setting of the server. */
+    public static final String SQL = """
             SELECT current_setting('wal_level') AS wal_level,
                 pg_size_bytes(current_setting('max_slot_wal_keep_size')) AS keep_bytes,
                 pg_size_bytes(current_setting('max_wal_size')) AS max_wal_bytes,
                 pg_size_bytes(current_setting('wal_segment_size')) AS segment_bytes,
-                (SELECT setting::bigint FROM s WHERE name = 'wal_sender_timeout') AS sender_timeout,
-                (SELECT setting::bigint FROM s WHERE name = 'idle_replication_slot_timeout') AS idle_timeout,
+                (1000 * extract(epoch FROM current_setting('wal_sender_timeout')::interval))::bigint AS sender_timeout,
+                extract(epoch FROM current_setting('idle_replication_slot_timeout', true)::interval)::bigint AS idle_timeout,
                 current_setting('max_replication_slots')::int AS max_slots, (SELECT count(*) FROM pg_replication_slots) AS slots,
                 current_setting('max_wal_senders')::int AS max_senders, (SELECT count(*) FROM pg_stat_replication) AS senders,
                 (SELECT count(*) FROM pg_stat_activity WHERE backend_type = 'client backend') >= current_setting('max_connections')::int
-                    - (SELECT sum(setting::int) FROM s WHERE name IN ('superuser_reserved_connections', 'reserved_connections')) AS taken
+                    - current_setting('superuser_reserved_connections')::int - coalesce(current_setting('reserved_connections', true)::int, 0) AS taken
             """;
 
-    static ServerSettings of(ResultSet row) throws SQLException {
+    public static ServerSettings of(ResultSet row) throws SQLException {
         long keep = row.getLong("keep_bytes");
         return new ServerSettings(
                 row.getString("wal_level"),

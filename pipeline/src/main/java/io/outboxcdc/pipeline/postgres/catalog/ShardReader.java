@@ -52,7 +52,12 @@ public record ShardReader(Connection connection) {
 
     /** The publications of the pipeline that a slot or publication belongs to; empty if it has no shards. */
     public List<ShardPublication> publications(String name) throws SQLException {
-        List<Shard> shards = Sql.texts(connection, "SELECT pubname FROM pg_publication").stream()
+        return publications(name, Sql.texts(connection, "SELECT pubname FROM pg_publication"));
+    }
+
+    /** {@code all} has the names of the database's publications. */
+    List<ShardPublication> publications(String name, List<String> all) throws SQLException {
+        List<Shard> shards = all.stream()
                 .map(Shard::of)
                 .filter(shard -> shard.base().equals(Shard.of(name).base()))
                 .toList();

@@ -1,8 +1,10 @@
 package io.outboxcdc.pipeline.postgres.slot;
 
 import io.outboxcdc.pipeline.postgres.AdvisoryLock;
+import io.outboxcdc.pipeline.postgres.OutboxStores;
 import io.outboxcdc.pipeline.postgres.Sql;
 import io.outboxcdc.sql.TableName;
+import io.outboxcdc.sql.internal.task.Jdbc.RowMapper;
 import io.outboxcdc.sql.internal.task.SqlTransactions;
 import io.outboxcdc.sql.internal.task.store.OutboxStore;
 import io.outboxcdc.sql.internal.task.store.StoredTable;
@@ -25,9 +27,9 @@ import static io.outboxcdc.sql.internal.task.store.SupportingTable.SLOT;
 public record ComparisonMark(Connection connection, String slot) {
     private static final AdvisoryLock LOCK = new AdvisoryLock("outboxctl comparison mark");
 
-    private static final String COMMENT = """
-            SELECT obj_description(reltype, 'pg_type') FROM pg_class JOIN pg_namespace n ON n.oid = relnamespace
-            WHERE nspname = ? AND relname = ?""";
+    private static final String STORED = """
+            SELECT concat((SELECT obj_description(reltype, 'pg_type') FROM pg_class JOIN pg_namespace n ON n.oid = relnamespace
+                WHERE nspname = ? AND relname = ?)), (%s)""";
 
     private static final String NOW =
             "SELECT to_char(clock_timestamp() AT TIME ZONE 'UTC', 'YYYY-MM-DD HH24:MI:SS.US \"UTC\"')";
@@ -43,16 +45,24 @@ public record ComparisonMark(Connection connection, String slot) {
         public static final Marks NONE = new Marks("", Optional.empty(), false);
     }
 
+    /** The lines of an outbox's comment, and the transaction in its registry. */
+    private record Stored(List<String> lines, Optional<Long> registered) {}
+
     public Marks read(List<TableName> outboxes) throws SQLException {
+        return read(new OutboxStores(connection), outboxes);
+    }
+
+    public Marks read(OutboxStores stores, List<TableName> outboxes) throws SQLException {
         List<String> recoveries = new ArrayList<>();
         List<Long> compared = new ArrayList<>();
         boolean registered = true;
         for (TableName outbox : outboxes) {
-            List<String> lines = lines(outbox);
-            lines.stream().filter(line -> line.startsWith(recoveredPrefix())).forEach(recoveries::add);
-            Optional<Long> ofRegistry = registered(outbox);
-            registered &= ofRegistry.isPresent();
-            ofRegistry.or(() -> comparedIn(lines)).ifPresent(compared::add);
+            Stored stored = stored(stores.of(outbox).table(SLOT));
+            stored.lines().stream()
+                    .filter(line -> line.startsWith(recoveredPrefix()))
+                    .forEach(recoveries::add);
+            registered &= stored.registered().isPresent();
+            stored.registered().or(() -> comparedIn(stored.lines())).ifPresent(compared::add);
         }
         return new Marks(
                 recoveries.stream().max(Comparator.naturalOrder()).orElse(""),
@@ -62,7 +72,7 @@ public record ComparisonMark(Connection connection, String slot) {
 
     /** Needs the privileges of the table's owner, and a connection in auto-commit mode. */
     public void writeRecovered(TableName outbox, long before) throws SQLException {
-        if (registered(outbox).isPresent()) {
+        if (stored(outbox).registered().isPresent()) {
             writeCompared(outbox, before);
         }
         // Also for a registered slot, because a monitor may be unable to read the registry.
@@ -72,7 +82,7 @@ public record ComparisonMark(Connection connection, String slot) {
 
     /** For a registered slot, the monitor's privileges suffice. Otherwise it needs what {@link #writeRecovered} does. */
     public void writeCompared(TableName outbox, long before) throws SQLException {
-        if (registered(outbox).isPresent()) {
+        if (stored(outbox).registered().isPresent()) {
             String update = "UPDATE %s SET compared_xid = greatest(compared_xid, ?) WHERE slot_name = ?";
             Sql.execute(connection, update.formatted(SLOT.sql(connection, outbox)), before, slot);
         } else {
@@ -80,13 +90,23 @@ public record ComparisonMark(Connection connection, String slot) {
         }
     }
 
-    private Optional<Long> registered(TableName outbox) throws SQLException {
-        StoredTable registry = OutboxStore.probe(connection, outbox, SLOT);
-        if (!registry.isReadable() || !registry.has("compared_xid")) {
-            return Optional.empty();
-        }
-        String query = "SELECT compared_xid FROM " + registry.sql() + " WHERE slot_name = ?";
-        return Sql.first(connection, query, row -> row.getLong(1), slot);
+    private Stored stored(TableName outbox) throws SQLException {
+        return stored(OutboxStore.probe(connection, outbox, SLOT));
+    }
+
+    private Stored stored(StoredTable registry) throws SQLException {
+        String registered = registry.isReadable() && registry.has("compared_xid")
+                ? "SELECT compared_xid FROM " + registry.sql() + " WHERE slot_name = " + Sql.literal(slot)
+                : "NULL::bigint";
+        RowMapper<Stored> stored =
+                row -> new Stored(row.getString(1).lines().toList(), Optional.ofNullable(row.getObject(2, Long.class)));
+        return Sql.list(
+                        connection,
+                        STORED.formatted(registered),
+                        stored,
+                        registry.outbox().schema(),
+                        registry.outbox().table())
+                .getFirst();
     }
 
     private Optional<Long> comparedIn(List<String> lines) {
@@ -101,17 +121,11 @@ public record ComparisonMark(Connection connection, String slot) {
         SqlTransactions.run(connection, () -> {
             // Shards share the comment.
             LOCK.acquireForTransaction(connection);
-            List<String> lines = new ArrayList<>(lines(outbox));
+            List<String> lines = new ArrayList<>(stored(outbox).lines());
             lines.removeIf(line -> line.startsWith(prefix));
             lines.add(prefix + value);
             Sql.execute(connection, "COMMENT ON TYPE " + outbox.sql() + " IS " + Sql.literal(String.join("\n", lines)));
         });
-    }
-
-    private List<String> lines(TableName outbox) throws SQLException {
-        return Sql.texts(connection, COMMENT, outbox.schema(), outbox.table()).stream()
-                .flatMap(String::lines)
-                .toList();
     }
 
     private String comparedPrefix() {

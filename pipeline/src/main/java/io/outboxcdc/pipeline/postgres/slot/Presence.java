@@ -56,15 +56,23 @@ public final class Presence implements AutoCloseable {
     private static final ObjectMapper JSON =
             new ObjectMapper().disable(DeserializationFeature.FAIL_ON_UNKNOWN_PROPERTIES);
 
-    /** The server ends the session of a program that is frozen, or whose host has died. */
-    private static final String END_IF_SILENT = "SET idle_session_timeout = '1min'";
+    /**
+     * The server ends the session of a program that is frozen, or whose host has died. A managed service makes read-only the default
+     * when its disk is nearly full.
+     */
+    private static final String OWN_SESSION = """
+            SET idle_session_timeout = '1min'; SET synchronous_commit = off; SET lock_timeout = '2s';
+            SET SESSION CHARACTERISTICS AS TRANSACTION ISOLATION LEVEL READ COMMITTED, READ WRITE""";
 
-    /** A managed service makes read-only the default when its disk is nearly full. */
-    private static final String STORE = """
+    /** The same settings for one statement, because a pooler would pass them to other clients. */
+    private static final String POOLED = """
             BEGIN ISOLATION LEVEL READ COMMITTED, READ WRITE; SET LOCAL synchronous_commit = off; SET LOCAL lock_timeout = '2s';
-            DELETE FROM %1$s WHERE (slot_name, instance) = (?::name, ?) OR expires_at < now();
-            INSERT INTO %1$s SELECT ?::name, ?, CASE WHEN ? THEN pg_backend_pid() END, now() + interval '1 minute', ?::jsonb;
-            COMMIT""";
+            %s; COMMIT""";
+
+    private static final String STORE = """
+            WITH expired AS (DELETE FROM %1$s WHERE expires_at < now() AND instance <> ?)
+            INSERT INTO %1$s SELECT ?::name, ?, CASE WHEN ? THEN pg_backend_pid() END, now() + interval '1 minute', ?::jsonb
+            ON CONFLICT (slot_name, instance) DO UPDATE SET pid = excluded.pid, expires_at = excluded.expires_at, report = excluded.report""";
 
     private static final String HOLDERS = """
             SELECT pid FROM pg_locks WHERE locktype = 'advisory' AND granted AND classid::bigint << 32 | objid::bigint = hashtextextended(?, 0)
@@ -102,10 +110,13 @@ public final class Presence implements AutoCloseable {
     /** The instances of the program that watch this slot of the connection's database. A standby shows none of its primary's. */
     public static <T extends Report> List<Instance<T>> read(
             Connection connection, Program<T> program, TableName outbox, String slot) throws SQLException {
+        return read(connection, program, OutboxStore.probe(connection, outbox, PRESENCE), slot);
+    }
+
+    static <T extends Report> List<Instance<T>> read(
+            Connection connection, Program<T> program, StoredTable table, String slot) throws SQLException {
         String lock = program.lock().apply(slot).name();
-        StoredTable table = OutboxStore.probe(connection, outbox, PRESENCE);
-        // A standby cannot read an unlogged table.
-        if (!table.isReadable() || Sql.isTrue(connection, "pg_is_in_recovery()")) {
+        if (!table.isReadable()) {
             return Sql.list(connection, HOLDERS, _ -> new Instance<T>(Optional.empty(), Duration.ZERO), lock);
         }
         return Sql.list(
@@ -153,9 +164,11 @@ public final class Presence implements AutoCloseable {
     /** Returns whether the primary answered. The program's other work reports an unreachable database. */
     private boolean renew(Map<String, ? extends Report> current) {
         try {
+            // A session that has stored reports is on a primary, which must restart to become a standby.
+            boolean onPrimary = ownsSession && !tables.isEmpty();
             Connection open = session == null ? connect() : session;
             // After a failover, the address may resolve to the new primary.
-            if (!Sql.isTrue(open, "pg_is_in_recovery()")) {
+            if (onPrimary || !Sql.isTrue(open, "pg_is_in_recovery()")) {
                 for (String slot : current.keySet()) {
                     if (ownsSession && locked.add(slot)) {
                         program.lock().apply(slot).share(open);
@@ -180,7 +193,7 @@ public final class Presence implements AutoCloseable {
         nextSearch = System.nanoTime();
         try {
             Poolers.requireOwnSession(open, address::connect);
-            Sql.execute(open, END_IF_SILENT);
+            Sql.execute(open, OWN_SESSION);
             ownsSession = true;
         } catch (SQLException transactionPooler) {
             ownsSession = false;
@@ -216,10 +229,13 @@ public final class Presence implements AutoCloseable {
         String json =
                 JSON.valueToTree(Map.of(program.key(), report)).toString().replaceAll("[^ -~]|(?<!\\\\)\\\\u0000", " ");
         try {
-            Sql.execute(open, STORE.formatted(table.sql()), slot, instance, slot, instance, ownsSession, json);
+            String store = STORE.formatted(table.sql());
+            Sql.execute(
+                    open, ownsSession ? store : POOLED.formatted(store), instance, slot, instance, ownsSession, json);
         } catch (SQLException e) {
             tables.remove(slot);
-            Sql.execute(open, "ROLLBACK");
+            // This also fails if the session is lost.
+            Sql.execute(open, ownsSession ? "SELECT" : "ROLLBACK");
         }
     }
 

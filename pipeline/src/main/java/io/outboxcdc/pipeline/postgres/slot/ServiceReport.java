@@ -1,9 +1,9 @@
 package io.outboxcdc.pipeline.postgres.slot;
 
 import io.outboxcdc.pipeline.postgres.AdvisoryLock;
-import io.outboxcdc.sql.TableName;
+import io.outboxcdc.sql.internal.task.store.OutboxStore;
+import io.outboxcdc.sql.internal.task.store.SupportingTable;
 
-import java.sql.Connection;
 import java.sql.SQLException;
 import java.util.Comparator;
 import java.util.Optional;
@@ -35,9 +35,8 @@ public record ServiceReport(Activity activity, String reason) implements Presenc
     }
 
     /** Empty if no service watches the slot. */
-    public static Optional<ServiceReport> read(Connection connection, TableName outbox, String slot)
-            throws SQLException {
-        return Presence.read(connection, RECOVERY, outbox, slot).stream()
+    public static Optional<ServiceReport> read(OutboxStore store, String slot) throws SQLException {
+        return Presence.read(store.connection(), RECOVERY, store.table(SupportingTable.PRESENCE), slot).stream()
                 .map(service -> service.report().orElse(WATCHING))
                 .min(Comparator.comparing(ServiceReport::activity));
     }

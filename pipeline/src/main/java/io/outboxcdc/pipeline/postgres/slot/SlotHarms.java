@@ -3,10 +3,12 @@ package io.outboxcdc.pipeline.postgres.slot;
 import io.outboxcdc.pipeline.Problem;
 import io.outboxcdc.pipeline.postgres.Sql;
 import io.outboxcdc.pipeline.postgres.StandbyNames;
+import io.outboxcdc.pipeline.postgres.catalog.ReplicationSlot;
 import io.outboxcdc.pipeline.postgres.slot.SynchronousCommits.Sender;
 import io.outboxcdc.sql.internal.task.Jdbc.RowMapper;
 
 import java.sql.Connection;
+import java.sql.ResultSet;
 import java.sql.SQLException;
 import java.util.List;
 import java.util.Optional;
@@ -19,7 +21,7 @@ public record SlotHarms(SynchronousCommits commits, List<VacuumHorizon> horizons
     public static final SlotHarms NONE = new SlotHarms(SynchronousCommits.NONE, List.of());
 
     /** A standby commits nothing. The wait is an upper bound, since it includes the statement that commits. */
-    private static final String COMMITS = """
+    public static final String COMMITS = """
             SELECT CASE WHEN pg_is_in_recovery() THEN '' ELSE current_setting('synchronous_standby_names') END AS names,
                 current_setting('synchronous_commit') NOT IN ('off', 'local') AS by_default,
                 (SELECT extract(epoch FROM max(clock_timestamp() - query_start)) FROM pg_stat_activity
@@ -34,23 +36,12 @@ public record SlotHarms(SynchronousCommits commits, List<VacuumHorizon> horizons
             WHERE coalesce(r.state, 'streaming') = 'streaming' ORDER BY 2, 1
             """;
 
-    /** PostgreSQL ignores the horizons of an invalidated slot, although the view can still show them. */
-    private static final String HORIZONS = """
-            SELECT slot_name, slot_type = 'logical' AS logical, active, age(s.xmin) AS xmin_age, age(catalog_xmin) AS catalog_age
-            FROM pg_replication_slots s, to_jsonb(s) j
-            WHERE wal_status IS DISTINCT FROM 'lost' AND j ->> 'invalidation_reason' IS NULL
-                AND j ->> 'conflicting' IS DISTINCT FROM 'true'
-            ORDER BY 1
-            """;
-
     public static SlotHarms read(Connection connection) throws SQLException {
-        RowMapper<VacuumHorizon> horizon = row -> new VacuumHorizon(
-                row.getString("slot_name"),
-                row.getBoolean("logical"),
-                row.getBoolean("active"),
-                row.getLong("xmin_age"),
-                row.getLong("catalog_age"));
-        return new SlotHarms(commits(connection), Sql.list(connection, HORIZONS, horizon));
+        return new SlotHarms(
+                Sql.list(connection, COMMITS, row -> commits(row, connection)).getFirst(),
+                Sql.list(connection, ReplicationSlot.QUERY + "ORDER BY slot_name", VacuumHorizon::of).stream()
+                        .flatMap(Optional::stream)
+                        .toList());
     }
 
     /** Empty if the slot is missing or lost. */
@@ -66,23 +57,21 @@ public record SlotHarms(SynchronousCommits commits, List<VacuumHorizon> horizons
                 .toList();
     }
 
-    private static SynchronousCommits commits(Connection connection) throws SQLException {
+    /** Maps the row of {@link #COMMITS}. It reads the senders only if commits need any. */
+    public static SynchronousCommits commits(ResultSet commits, Connection connection) throws SQLException {
         RowMapper<Sender> sender = row -> new Sender(
                 row.getString("application_name"),
                 row.getString("slot"),
                 row.getBoolean("logical"),
                 row.getString("sync_state"),
                 row.getDouble("flush_lag"));
-        RowMapper<SynchronousCommits> commits = row -> {
-            StandbyNames names = StandbyNames.parse(row.getString("names"));
-            return new SynchronousCommits(
-                    names,
-                    row.getBoolean("by_default"),
-                    row.getString("longest_wait") == null
-                            ? OptionalDouble.empty()
-                            : OptionalDouble.of(row.getDouble("longest_wait")),
-                    names.required() == 0 ? List.of() : Sql.list(connection, SENDERS, sender));
-        };
-        return Sql.list(connection, COMMITS, commits).get(0);
+        StandbyNames names = StandbyNames.parse(commits.getString("names"));
+        return new SynchronousCommits(
+                names,
+                commits.getBoolean("by_default"),
+                commits.getString("longest_wait") == null
+                        ? OptionalDouble.empty()
+                        : OptionalDouble.of(commits.getDouble("longest_wait")),
+                names.required() == 0 ? List.of() : Sql.list(connection, SENDERS, sender));
     }
 }

@@ -17,7 +17,10 @@ public final class SlotRegistrations {
     /** Empty if the slot is not registered, or this role cannot read a registry. */
     public static Optional<SlotRegistration> read(Connection connection, TableName outbox, String slot)
             throws SQLException {
-        SlotTable slots = OutboxStore.slots(connection, outbox);
+        return read(OutboxStore.slots(connection, outbox), slot);
+    }
+
+    public static Optional<SlotRegistration> read(SlotTable slots, String slot) throws SQLException {
         return slots.registry().isReadable() ? require(slots, slot) : Optional.empty();
     }
 

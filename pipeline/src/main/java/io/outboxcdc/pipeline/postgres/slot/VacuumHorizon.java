@@ -3,7 +3,10 @@ package io.outboxcdc.pipeline.postgres.slot;
 import io.outboxcdc.pipeline.Problem;
 import io.outboxcdc.pipeline.check.finding.DestructiveStep;
 import io.outboxcdc.pipeline.check.finding.Evidence;
+import io.outboxcdc.pipeline.postgres.catalog.ReplicationSlot;
 
+import java.sql.ResultSet;
+import java.sql.SQLException;
 import java.util.Optional;
 
 /**
@@ -20,6 +23,19 @@ public record VacuumHorizon(String slot, boolean logical, boolean active, long x
     public static final long VERY_OLD = 200_000_000;
 
     private static final long MILLION = 1_000_000;
+
+    /** Maps a row of {@link ReplicationSlot#QUERY}. PostgreSQL ignores the horizons of an invalidated slot, although the view can still show them. */
+    public static Optional<VacuumHorizon> of(ResultSet row) throws SQLException {
+        ReplicationSlot slot = ReplicationSlot.of(row);
+        return slot.lost()
+                ? Optional.empty()
+                : Optional.of(new VacuumHorizon(
+                        row.getString("slot_name"),
+                        slot.logical(),
+                        slot.activePid().isPresent(),
+                        row.getLong("xmin_age"),
+                        row.getLong("catalog_xmin_age")));
+    }
 
     public long age() {
         return Math.max(xminAge, catalogXminAge);

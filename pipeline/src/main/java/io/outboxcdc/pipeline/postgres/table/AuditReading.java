@@ -1,19 +1,25 @@
 package io.outboxcdc.pipeline.postgres.table;
 
 import io.outboxcdc.pipeline.model.Shard;
+import io.outboxcdc.pipeline.postgres.OutboxStores;
 import io.outboxcdc.pipeline.postgres.Sql;
 import io.outboxcdc.sql.TableName;
+import io.outboxcdc.sql.internal.task.Jdbc.RowMapper;
+import io.outboxcdc.sql.internal.task.store.Home;
 import io.outboxcdc.sql.internal.task.store.OutboxStore;
 import io.outboxcdc.sql.internal.task.store.RowSecurity;
 import io.outboxcdc.sql.internal.task.store.UpgradeCheck;
 
 import java.sql.Connection;
+import java.sql.ResultSet;
 import java.sql.SQLException;
 import java.time.OffsetDateTime;
 import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.List;
+import java.util.Objects;
 import java.util.Optional;
+import java.util.stream.Stream;
 
 import static io.outboxcdc.sql.internal.task.store.SupportingTable.AUDIT_EVENT;
 import static io.outboxcdc.sql.internal.task.store.SupportingTable.AUDIT_MARK;
@@ -25,15 +31,21 @@ public final class AuditReading {
     private static final String NOT_INSTALLED =
             "the tables of sql/57_audit.sql are missing, or this role cannot read them";
 
-    private static final String PROGRESS = """
-            SELECT (SELECT taken_at FROM %2$s WHERE pipeline = s.pipeline ORDER BY before_xid LIMIT 1),
-                extract(epoch FROM now() - taken_at), verified, unverified, unverified - listed, doubt, doubted_at > now() - interval '1 hour'
-            FROM %1$s s JOIN %2$s m USING (pipeline) WHERE pipeline = ? AND m.xmin = written_xid ORDER BY before_xid DESC LIMIT 1""";
+    private static final String NOT_STARTED =
+            "no audit has started; it needs a monitor with the addresses of Kafka Connect and Kafka (docs/how-to/find-and-repair-events.md#audit-delivery)";
 
-    private static final String OBSTACLE = """
-            SELECT CASE WHEN checked_at < now() - interval '5 minutes' AND obstacle <> ?
-                THEN 'no round has ended recently; see the log of the monitor' ELSE obstacle END
-            FROM %s WHERE pipeline = ?""";
+    /** Always one row, whose columns of the state and the last checkpoint are NULL until there is one. */
+    private static final String STATE = """
+            SELECT (SELECT taken_at FROM %2$s WHERE pipeline = s.pipeline ORDER BY before_xid LIMIT 1) AS since,
+                extract(epoch FROM now() - taken_at) AS age, verified, unverified, unverified - listed AS not_auditable,
+                doubt, doubted_at > now() - interval '1 hour' AS doubtful,
+                CASE WHEN checked_at < now() - interval '5 minutes' AND obstacle <> ?
+                    THEN 'no round has ended recently; see the log of the monitor' ELSE obstacle END AS obstacle,
+                EXISTS (%3$s) OR EXISTS (%4$s) AS has_findings
+            FROM (SELECT ?::text) AS given (name) LEFT JOIN %1$s s ON s.pipeline = name
+            LEFT JOIN LATERAL (SELECT * FROM %2$s WHERE pipeline = s.pipeline AND xmin = written_xid ORDER BY before_xid DESC LIMIT 1) m ON true""";
+
+    private static final String DUPLICATED = "state = 'duplicated' AND found_at > now() - interval '1 hour'";
 
     private static final String UNVERIFIED = """
             SELECT count(*), coalesce(to_char(min(created_at) AT TIME ZONE 'UTC', '" created from "YYYY-MM-DD"T"HH24:MI:SS"Z"')
@@ -48,11 +60,16 @@ public final class AuditReading {
      */
     public static Optional<TableName> home(Connection connection, List<TableName> outboxes, String slot)
             throws SQLException {
+        return home(new OutboxStores(connection), outboxes, slot);
+    }
+
+    public static Optional<TableName> home(OutboxStores stores, List<TableName> outboxes, String slot)
+            throws SQLException {
         List<TableName> installed = new ArrayList<>();
 
         for (TableName outbox :
                 outboxes.stream().sorted(Comparator.comparing(TableName::sql)).toList()) {
-            OutboxStore store = OutboxStore.open(connection, outbox);
+            OutboxStore store = stores.of(outbox);
             if (store.canRead(AUDIT_STATE, AUDIT_MARK, AUDIT_EVENT)
                     && UpgradeCheck.ofSchema(store, UpgradeCheck.Part.AUDIT).isEmpty()) {
                 installed.add(outbox);
@@ -60,9 +77,9 @@ public final class AuditReading {
         }
         if (installed.size() > 1) {
             for (TableName outbox : installed) {
-                String state = AUDIT_STATE.sql(connection, outbox);
+                String state = stores.of(outbox).home().sql(AUDIT_STATE);
                 if (Sql.isTrue(
-                        connection,
+                        stores.connection(),
                         "EXISTS (SELECT FROM " + state + " WHERE pipeline = ?)",
                         Shard.of(slot).base())) {
                     return Optional.of(outbox);
@@ -73,18 +90,14 @@ public final class AuditReading {
     }
 
     /** Why {@link #home} is empty. */
-    public static String whyNoHome(Connection connection, List<TableName> outboxes) throws SQLException {
+    public static String whyNoHome(OutboxStores stores, List<TableName> outboxes) throws SQLException {
         for (TableName outbox : outboxes) {
-            Optional<String> outdated = outdated(connection, outbox);
+            Optional<String> outdated = UpgradeCheck.ofSchema(stores.of(outbox), UpgradeCheck.Part.AUDIT);
             if (outdated.isPresent()) {
                 return outdated.get();
             }
         }
         return NOT_INSTALLED;
-    }
-
-    private static Optional<String> outdated(Connection connection, TableName outbox) throws SQLException {
-        return UpgradeCheck.ofSchema(OutboxStore.open(connection, outbox), UpgradeCheck.Part.AUDIT);
     }
 
     /** The problem and its fix, if row-level security can hide rows of these tables. */
@@ -97,39 +110,56 @@ public final class AuditReading {
     }
 
     public static AuditFacts read(Connection connection, List<TableName> outboxes, String slot) throws SQLException {
-        Optional<TableName> home = home(connection, outboxes, slot);
+        return read(new OutboxStores(connection), outboxes, slot);
+    }
+
+    public static AuditFacts read(OutboxStores stores, List<TableName> outboxes, String slot) throws SQLException {
+        Optional<TableName> home = home(stores, outboxes, slot);
         if (home.isEmpty()) {
-            return AuditFacts.notAudited(whyNoHome(connection, outboxes));
+            return AuditFacts.notAudited(whyNoHome(stores, outboxes));
         }
-        Optional<String> hidden = hiddenRows(connection, home.get(), RowSecurity.Tables.FOR_FINDINGS);
-        if (hidden.isPresent()) {
-            return AuditFacts.notAudited(hidden.get());
+        Connection connection = stores.connection();
+        OutboxStore store = stores.of(home.get());
+        if (Stream.of(AUDIT_STATE, AUDIT_MARK, AUDIT_EVENT)
+                .anyMatch(kind -> store.table(kind).hasRowSecurity())) {
+            Optional<String> hidden = hiddenRows(connection, home.get(), RowSecurity.Tables.FOR_FINDINGS);
+            if (hidden.isPresent()) {
+                return AuditFacts.notAudited(hidden.get());
+            }
         }
-        String pipeline = Shard.of(slot).base();
-        String state = AUDIT_STATE.sql(connection, home.get());
-        AuditFindingsTable findings = AuditFindingsTable.of(connection, home.get(), pipeline);
-        // Read the checkpoint before the findings, so that it is never shown without those that were stored with it.
-        Optional<AuditFacts.Progress> progress = Sql.first(
-                connection,
-                PROGRESS.formatted(state, AUDIT_MARK.sql(connection, home.get())),
-                row -> new AuditFacts.Progress(
-                        row.getObject(1, OffsetDateTime.class).toInstant(),
-                        Math.max(0, row.getDouble(2)),
-                        row.getLong(3),
-                        row.getLong(4),
-                        row.getLong(5),
-                        row.getString(6),
-                        row.getBoolean(7)),
-                pipeline);
-        return new AuditFacts(
-                progress,
-                Sql.texts(connection, OBSTACLE.formatted(state), AuditFacts.LEFT_TO_COMMAND, pipeline).stream()
-                        .findFirst()
-                        .orElse(
-                                "no audit has started; it needs a monitor with the addresses of Kafka Connect and Kafka (docs/how-to/find-and-repair-events.md#audit-delivery)"),
-                events(connection, findings, "state = 'missing'"),
-                events(connection, findings, "state = 'duplicated' AND found_at > now() - interval '1 hour'"),
-                unverified(connection, findings));
+        Home tables = store.home();
+        AuditFindingsTable findings =
+                new AuditFindingsTable(home.get(), tables, Shard.of(slot).base());
+        String query = STATE.formatted(
+                tables.sql(AUDIT_STATE),
+                tables.sql(AUDIT_MARK),
+                findings.ids(AuditFindingsTable.OPEN),
+                findings.ids(DUPLICATED));
+        // The findings are read after the checkpoint, so that it is never shown without those that were stored with it.
+        RowMapper<AuditFacts> facts = row -> {
+            boolean any = row.getBoolean("has_findings");
+            return new AuditFacts(
+                    progress(row),
+                    Objects.requireNonNullElse(row.getString("obstacle"), NOT_STARTED),
+                    any ? events(connection, findings, "state = 'missing'") : AuditFacts.Events.NONE,
+                    any ? events(connection, findings, DUPLICATED) : AuditFacts.Events.NONE,
+                    any ? unverified(connection, findings) : AuditFacts.Unverified.NONE);
+        };
+        return Sql.list(connection, query, facts, AuditFacts.LEFT_TO_COMMAND, findings.pipeline())
+                .getFirst();
+    }
+
+    private static Optional<AuditFacts.Progress> progress(ResultSet row) throws SQLException {
+        return row.getString("age") == null
+                ? Optional.empty()
+                : Optional.of(new AuditFacts.Progress(
+                        row.getObject("since", OffsetDateTime.class).toInstant(),
+                        Math.max(0, row.getDouble("age")),
+                        row.getLong("verified"),
+                        row.getLong("unverified"),
+                        row.getLong("not_auditable"),
+                        row.getString("doubt"),
+                        row.getBoolean("doubtful")));
     }
 
     private static AuditFacts.Unverified unverified(Connection connection, AuditFindingsTable findings)

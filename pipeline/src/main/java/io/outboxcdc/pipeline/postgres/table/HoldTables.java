@@ -57,13 +57,15 @@ public record HoldTables(List<Home> homes) {
         return among(connection, OutboxStore.search(connection, WAITING, views), outboxes::contains, holds);
     }
 
-    private static HoldTables among(
+    /** The same among views that the caller has looked up. */
+    public static HoldTables among(
             Connection connection, List<StoredTable> views, Predicate<TableName> isOutbox, boolean holds)
             throws SQLException {
         List<Home> found = new ArrayList<>();
         for (StoredTable view : views) {
             TableName outbox = view.outbox(TableName::new);
-            if (isOutbox.test(outbox)
+            if (view.exists()
+                    && isOutbox.test(outbox)
                     && (holds || view.isReadable() || OutboxStore.mayHaveRows(connection, outbox, HELD))) {
                 found.add(view.home());
             }

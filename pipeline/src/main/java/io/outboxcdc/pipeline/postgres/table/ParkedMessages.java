@@ -81,6 +81,11 @@ public record ParkedMessages(List<Count> counts, List<TableName> unreadable, Map
                 .orElse(Duration.ZERO);
     }
 
+    /** Whether no inbox has anything to report. */
+    public boolean isEmpty() {
+        return counts.isEmpty() && unreadable.isEmpty() && waits.isEmpty();
+    }
+
     public long total() {
         return counts.stream().mapToLong(Count::messages).sum();
     }

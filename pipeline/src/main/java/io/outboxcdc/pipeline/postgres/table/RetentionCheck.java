@@ -5,6 +5,7 @@ import io.outboxcdc.pipeline.model.Shard;
 import io.outboxcdc.pipeline.postgres.Sql;
 import io.outboxcdc.pipeline.postgres.catalog.CatalogReader;
 import io.outboxcdc.sql.TableName;
+import io.outboxcdc.sql.internal.task.store.Home;
 import io.outboxcdc.sql.internal.task.store.OutboxStore;
 
 import java.sql.Connection;
@@ -51,11 +52,11 @@ public record RetentionCheck(Connection connection, TableName outbox) {
     private record RegisteredSlot(String name, String problem) {}
 
     /** Returns the findings. It omits faults of {@code slot} and its shards, which have their own findings and alerts. */
-    List<Problem> run(String slot) throws SQLException {
-        if (!OutboxStore.open(connection, outbox).canRead(SLOT, UPKEEP)) {
+    List<Problem> run(OutboxStore store, String slot) throws SQLException {
+        if (!store.canRead(SLOT, UPKEEP)) {
             return List.of();
         }
-        String registry = SLOT.sql(connection, outbox);
+        String registry = store.home().sql(SLOT);
         List<RegisteredSlot> registered = Sql.list(
                 connection,
                 REGISTERED_SLOTS.formatted(registry),
@@ -73,15 +74,19 @@ public record RetentionCheck(Connection connection, TableName outbox) {
         if (!blockers.isEmpty()) {
             return blockers;
         }
-        Optional<Problem> unaudited = missingAudit();
+        Optional<Problem> unaudited = missingAudit(store.home());
         return unaudited.isPresent()
                 ? List.of(unaudited.get())
-                : oldestOverdue().stream().map(this::overdue).toList();
+                : oldestOverdue(store).stream().map(this::overdue).toList();
     }
 
     /** A finding if expired rows wait for an audit that is not running. */
     public Optional<Problem> missingAudit() throws SQLException {
-        String function = OutboxStore.locate(connection, outbox).sql("lacks_audit") + "()";
+        return missingAudit(OutboxStore.locate(connection, outbox));
+    }
+
+    private Optional<Problem> missingAudit(Home home) throws SQLException {
+        String function = home.sql("lacks_audit") + "()";
         if (!Sql.isTrue(connection, "has_function_privilege(to_regprocedure(?), 'EXECUTE')", function)) {
             return Optional.empty();
         }
@@ -89,14 +94,16 @@ public record RetentionCheck(Connection connection, TableName outbox) {
                 connection, "SELECT cause, fix FROM " + function, row -> blocked(row.getString(1), row.getString(2)));
     }
 
-    private List<String> oldestOverdue() throws SQLException {
+    private List<String> oldestOverdue(OutboxStore store) throws SQLException {
         if (Sql.isTrue(connection, OLDEST_ROW_IS_READABLE, outbox.sql())) {
-            return Sql.texts(connection, OVERDUE_ROW.formatted(outbox.sql(), UPKEEP.sql(connection, outbox)));
+            return Sql.texts(
+                    connection, OVERDUE_ROW.formatted(outbox.sql(), store.home().sql(UPKEEP)));
         }
-        return OutboxStore.probe(connection, outbox, PARTITION).isReadable()
+        return store.canRead(PARTITION)
                 ? Sql.texts(
                         connection,
-                        OVERDUE_PARTITION.formatted(PARTITION.sql(connection, outbox), UPKEEP.sql(connection, outbox)))
+                        OVERDUE_PARTITION.formatted(
+                                store.home().sql(PARTITION), store.home().sql(UPKEEP)))
                 : List.of();
     }
 

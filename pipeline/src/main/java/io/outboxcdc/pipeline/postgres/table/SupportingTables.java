@@ -69,8 +69,13 @@ public final class SupportingTables {
     private SupportingTables() {}
 
     public static List<Missing> missing(Connection connection, TableName outbox) throws SQLException {
+        return missing(OutboxStore.open(connection, outbox), outbox);
+    }
+
+    private static List<Missing> missing(OutboxStore store, TableName outbox) throws SQLException {
+        Connection connection = store.connection();
         String[] markers = SCRIPTS.stream().map(Script::function).toArray(String[]::new);
-        OutboxStore store = OutboxStore.open(connection, outbox);
+
         List<String> functions =
                 Sql.texts(connection, FUNCTIONS, markers, store.home().schema(), outbox.table());
         // Releases that recorded no version had fewer tables.
@@ -88,15 +93,15 @@ public final class SupportingTables {
         return List.copyOf(missing);
     }
 
-    static Optional<Problem> check(Connection connection, TableName outbox) throws SQLException {
-        List<String> names = missing(connection, outbox).stream()
+    static Optional<Problem> check(OutboxStore store, TableName outbox) throws SQLException {
+        List<String> names = missing(store, outbox).stream()
                 .map(each -> each.table().table())
                 .toList();
         if (names.isEmpty()) {
             return Optional.empty();
         }
         String settings = names.contains(UPKEEP.nameBeside(outbox))
-                ? String.join("", Sql.texts(connection, PARTITION_BY, outbox.sql()))
+                ? String.join("", Sql.texts(store.connection(), PARTITION_BY, outbox.sql()))
                 : "";
         return Optional.of(
                 Problem.error(

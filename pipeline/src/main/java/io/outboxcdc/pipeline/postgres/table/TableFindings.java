@@ -1,10 +1,13 @@
 package io.outboxcdc.pipeline.postgres.table;
 
 import io.outboxcdc.pipeline.Problem;
+import io.outboxcdc.pipeline.postgres.OutboxStores;
 import io.outboxcdc.pipeline.postgres.Sql;
 import io.outboxcdc.pipeline.postgres.SqlErrors;
 import io.outboxcdc.pipeline.postgres.catalog.CatalogReader;
 import io.outboxcdc.sql.TableName;
+import io.outboxcdc.sql.internal.task.store.OutboxStore;
+import io.outboxcdc.sql.internal.task.store.SupportingTable;
 
 import java.sql.Connection;
 import java.sql.SQLException;
@@ -19,12 +22,18 @@ public final class TableFindings {
 
     /** Checks an outbox's supporting tables, partitioning and retention. An SQL error becomes an informational finding. */
     public static List<Problem> read(Connection connection, TableName outbox, String slot) {
+        return read(new OutboxStores(connection), outbox, slot);
+    }
+
+    public static List<Problem> read(OutboxStores stores, TableName outbox, String slot) {
+        Connection connection = stores.connection();
         List<Problem> findings = new ArrayList<>();
         try {
-            SupportingTables.check(connection, outbox).ifPresent(findings::add);
-            if (!new CatalogReader(connection).isOfRelay(outbox)) {
+            OutboxStore store = stores.of(outbox);
+            SupportingTables.check(store, outbox).ifPresent(findings::add);
+            if (!store.table(SupportingTable.SHARD).exists() || !new CatalogReader(connection).isOfRelay(outbox)) {
                 findings.addAll(PartitionMoveCheck.run(connection, outbox));
-                findings.addAll(new RetentionCheck(connection, outbox).run(slot));
+                findings.addAll(new RetentionCheck(connection, outbox).run(store, slot));
             }
         } catch (SQLException e) {
             findings.add(new Problem(

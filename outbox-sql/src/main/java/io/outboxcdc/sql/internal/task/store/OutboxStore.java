@@ -20,18 +20,18 @@ public final class OutboxStore {
 
     private static final String GIVEN = "(SELECT ?::name AS outbox_schema, ?::name AS outbox) AS given";
 
-    /** Describes the relations {@code r} that a subquery has found, unless they lack their marker column. */
+    /** Describes the relations {@code r} that a subquery has found, unless they lack their marker column. A standby cannot read unlogged ones. */
     private static final String DESCRIBE = """
             SELECT outbox_schema, outbox, kind,
                 ARRAY(SELECT attname::text FROM pg_attribute WHERE attrelid = r.oid AND attnum > 0 AND NOT attisdropped),
-                CASE WHEN has_schema_privilege(n.oid, 'USAGE') THEN ARRAY(
+                CASE WHEN has_schema_privilege(n.oid, 'USAGE') AND (relpersistence = 'p' OR NOT pg_is_in_recovery()) THEN ARRAY(
                     SELECT 'USAGE'
                     UNION ALL SELECT p FROM unnest('{SELECT,INSERT,UPDATE,DELETE}'::text[]) p WHERE has_table_privilege(r.oid, p)
                     UNION ALL SELECT p || ' ' || attname FROM pg_attribute, unnest('{SELECT,UPDATE}'::text[]) p
                     WHERE attrelid = r.oid AND attacl IS NOT NULL AND has_column_privilege(r.oid, attnum, p)) ELSE '{}' END,
                 r.relowner = o.relowner, pg_has_role(o.relowner, r.relowner, 'MEMBER'), pg_has_role(r.relowner, 'USAGE'),
                 ARRAY(SELECT pubname::text FROM pg_publication_rel JOIN pg_publication p ON p.oid = prpubid WHERE prrelid = o.oid),
-                nspname, r.oid
+                nspname, r.oid, relrowsecurity
             FROM (%%s) AS r JOIN pg_namespace n ON n.oid = r.relnamespace
             LEFT JOIN LATERAL (
                 SELECT oid, %s AS relowner FROM pg_class c
@@ -43,13 +43,15 @@ public final class OutboxStore {
     private static final String OF_OUTBOX = DESCRIBE.formatted("""
             SELECT c.*, outbox_schema, outbox, kind, marker FROM (SELECT *, %s AS home FROM %s OFFSET 0) AS located,
             unnest(?::text[], ?::text[], ?::name[]) AS wanted (kind, name, marker),
-            LATERAL (SELECT oid, relnamespace, relowner FROM pg_class WHERE relname = name AND relnamespace = home OFFSET 0) AS c""".formatted(HOME, GIVEN));
+            LATERAL (SELECT oid, relnamespace, relowner, relpersistence, relrowsecurity FROM pg_class
+                WHERE relname = name AND relnamespace = home OFFSET 0) AS c""".formatted(HOME, GIVEN));
 
     /** Omits a table that an earlier release has created beside an outbox whose tables were moved. */
     private static final String OF_KIND = """
             SELECT * FROM (
                 SELECT named.*, %s AS outbox_schema FROM (
-                    SELECT oid, relnamespace, relowner, left(relname, -length('%%1$s'))::name AS outbox, '%%2$s' AS kind, '%%3$s'::name AS marker
+                    SELECT oid, relnamespace, relowner, relpersistence, relrowsecurity,
+                        left(relname, -length('%%1$s'))::name AS outbox, '%%2$s' AS kind, '%%3$s'::name AS marker
                     FROM pg_class WHERE right(relname, length('%%1$s')) = '%%1$s' AND relname <> '%%1$s' AND relkind = '%%4$s' %%5$s OFFSET 0) AS named
                 JOIN pg_namespace n ON n.oid = relnamespace OFFSET 0) AS located
             WHERE relnamespace = %s""".formatted(Home.outboxSchemaSql("n", "outbox"), HOME);
@@ -146,7 +148,8 @@ public final class OutboxStore {
         return found.stream()
                 .filter(table -> table.kind() == kind)
                 .findFirst()
-                .orElseGet(() -> new StoredTable(home, 0, kind, Set.of(), Set.of(), false, false, false, Set.of()));
+                .orElseGet(
+                        () -> new StoredTable(home, 0, kind, Set.of(), Set.of(), false, false, false, Set.of(), false));
     }
 
     public boolean canRead(SupportingTable... kinds) {
@@ -157,7 +160,7 @@ public final class OutboxStore {
         return new SlotTable(connection, table(SupportingTable.SLOT), table(SupportingTable.SLOT_LOG));
     }
 
-    Connection connection() {
+    public Connection connection() {
         return connection;
     }
 
@@ -183,7 +186,8 @@ public final class OutboxStore {
                 row.getBoolean(6),
                 row.getBoolean(7),
                 row.getBoolean(8),
-                texts(row, 9));
+                texts(row, 9),
+                row.getBoolean(12));
     }
 
     private static Set<String> texts(ResultSet row, int column) throws SQLException {

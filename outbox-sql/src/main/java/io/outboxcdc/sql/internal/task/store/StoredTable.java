@@ -26,7 +26,8 @@ public record StoredTable(
         boolean ownedLikeOutbox,
         boolean ownedByOutboxRole,
         boolean ownedBySession,
-        Set<String> publications) {
+        Set<String> publications,
+        boolean hasRowSecurity) {
 
     private static final String SCHEMA_NOW =
             "SELECT nspname FROM pg_class c JOIN pg_namespace n ON n.oid = relnamespace WHERE c.oid = ?::bigint::oid AND relname = ?::name";
@@ -44,7 +45,8 @@ public record StoredTable(
                 ownedLikeOutbox,
                 ownedByOutboxRole,
                 ownedBySession,
-                publications);
+                publications,
+                hasRowSecurity);
     }
 
     public QualifiedName outbox() {

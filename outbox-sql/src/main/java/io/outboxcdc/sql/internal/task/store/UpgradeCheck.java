@@ -75,6 +75,10 @@ public final class UpgradeCheck {
     }
 
     private static boolean hasOldVersion(OutboxStore store) throws SQLException {
+        // Only the scripts since 0.13.0 create a schema of their own.
+        if (!store.home().schema().equals(store.home().outbox().schema())) {
+            return false;
+        }
         StoredTable records = store.table(SCHEMA_VERSION);
         String query = records.isReadable() && records.has("given")
                 ? UNVERSIONED + RECORDED.formatted(OLDEST_MINOR, records.sql())

@@ -1,0 +1,78 @@
+package io.outboxcdc.monitor;
+
+import io.outboxcdc.pipeline.kafka.TopicScanner.Range;
+import io.outboxcdc.pipeline.model.Pipeline;
+import io.outboxcdc.pipeline.postgres.table.AuditFacts;
+import org.apache.kafka.common.KafkaException;
+import org.jspecify.annotations.Nullable;
+
+import java.time.Duration;
+import java.time.Instant;
+import java.time.InstantSource;
+import java.util.List;
+import java.util.Set;
+
+/**
+ * Finds the rounds of an audit that would have nothing to compare: since before its last checkpoint, no row was inserted, and its
+ * topics have neither gained nor lost a record. Skipping a round can only delay a finding, because the next one starts at the same
+ * checkpoint. Not thread-safe.
+ */
+final class IdleRounds {
+
+    /** Rounds run before the checkpoint counts as stale. They also find what the counters miss, such as an updated row. */
+    private static final Duration OLDEST_CHECKPOINT = Duration.ofMinutes(3);
+
+    /** What a sample says about the outboxes. */
+    record Source(Pipeline pipeline, Instant serverStart, long inserts) {}
+
+    /** Reads what the audited topics hold now. */
+    @FunctionalInterface
+    interface Topics {
+        List<Range> read() throws InterruptedException;
+    }
+
+    private final InstantSource clock;
+    private @Nullable Source source;
+    private @Nullable Set<Range> ranges;
+    private Instant changed = Instant.MAX;
+
+    IdleRounds(InstantSource clock) {
+        this.clock = clock;
+    }
+
+    /** Call it before each round, with the latest sample's facts and its start. It asks Kafka only while the outboxes are idle. */
+    boolean canSkip(Source seen, AuditFacts audit, Instant sampled, Topics topics) throws InterruptedException {
+        if (!seen.equals(source)) {
+            source = seen;
+            ranges = null;
+            return false;
+        }
+        try {
+            Set<Range> now = Set.copyOf(topics.read());
+            if (!now.equals(ranges)) {
+                ranges = now;
+                changed = clock.instant();
+            }
+        } catch (KafkaException e) {
+            // The round records the failure.
+            reset();
+            return false;
+        }
+        return isSettled(audit, sampled);
+    }
+
+    /** Lets the rounds run until they have stored another checkpoint. */
+    void reset() {
+        source = null;
+    }
+
+    private boolean isSettled(AuditFacts audit, Instant sampled) {
+        // An open finding can end without a record, as when its event is discarded.
+        boolean hasFindings = audit.missing().count() > 0 || audit.unverified().count() > 0;
+        if (audit.progress().isEmpty() || !audit.obstacle().isEmpty() || hasFindings) {
+            return false;
+        }
+        Instant checkpoint = sampled.minusMillis((long) (audit.progress().get().ageSeconds() * 1000));
+        return checkpoint.isAfter(changed) && checkpoint.isAfter(clock.instant().minus(OLDEST_CHECKPOINT));
+    }
+}
