@@ -87,7 +87,7 @@ class KafkaContinuityMatrixIT {
             stack.stack().connect().stop("outbox");
             stack.stack().connect().delete("outbox");
             incident.write(20);
-            incident.deployedTo(stack.stack(), "renamed").assertGapAndRecover();
+            incident.deployedTo(stack.stack(), "renamed").assertGapOfNewReaderAndRecover();
 
             // A new Kafka cluster.
             stack.worker().stop();

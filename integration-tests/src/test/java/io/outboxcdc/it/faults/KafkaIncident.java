@@ -84,6 +84,17 @@ record KafkaIncident(LocalStack stack, Profile profile, String connector, Map<St
     void assertGapAndRecover() throws SQLException {
         awaitSuspendedRetention();
         assertGap();
+        followTheMessage();
+    }
+
+    /** A connector that is not the slot's recorded reader may be a renamed copy, so its failure leaves retention alone. */
+    void assertGapOfNewReaderAndRecover() throws SQLException {
+        assertGap();
+        assertThat(query("SELECT outbox_slots_behind(NULL) IS NULL")).isEqualTo("t");
+        followTheMessage();
+    }
+
+    private void followTheMessage() throws SQLException {
         CommandResult status = outboxctl("status", "--connector", connector);
         assertThat(status.exitCode()).as(status::text).isNotZero();
         assertThat(status.text()).contains("OFFSET_GAP");
