@@ -251,53 +251,51 @@ LANGUAGE plpgsql STABLE AS $legal$
 DECLARE
     bytes bigint;
 BEGIN
-    -- Fast path for ordinary events. It uses few SQL operators, because PL/pgSQL initializes each expression once per transaction.
-    -- This must be stricter than the rules below, which decide everything else.
-    IF getdatabaseencoding() = 'UTF8'
-            AND aggregate_type COLLATE "C" ~ '^[a-zA-Z0-9_-][a-zA-Z0-9._-]*$'
-            AND aggregate_id COLLATE "C" BETWEEN '!' AND '~'
-            AND octet_length(aggregate_type || aggregate_id || coalesce(event_type, '')) <= max_type_length
-            AND pg_catalog.pg_column_size(payload) <= max_record_bytes / 500 - max_type_length
-            AND pg_catalog.pg_column_compression(payload) IS NULL THEN
-        IF headers IS NULL THEN
-            RETURN true;
-        ELSIF jsonb_typeof(headers) = 'object' AND pg_catalog.pg_column_compression(headers) IS NULL
-                AND pg_catalog.pg_column_size(payload) + pg_catalog.pg_column_size(headers)
-                    <= max_record_bytes / 500 - max_type_length
-                AND headers::text COLLATE "C" !~* '"(id"|eventtype"|outbox[.]|__debezium[.])' THEN
-            RETURN true;
+    -- PL/pgSQL initializes each operator that it reaches once per transaction, which costs more than evaluating it. So an
+    -- ordinary event skips each group of rules with a short condition, which must be stricter than the group.
+    IF (getdatabaseencoding() = 'UTF8'
+            AND aggregate_type COLLATE "C" ~ '^[a-zA-Z0-9_-][a-zA-Z0-9._-]*$' AND octet_length(aggregate_type) <= max_type_length
+            AND aggregate_id COLLATE "C" BETWEEN '!' AND '~') IS NOT TRUE THEN
+        -- The server converts rows to UTF-8 for the connector. A row that it cannot convert would block the slot.
+        IF getdatabaseencoding() <> 'UTF8' THEN
+            BEGIN
+                PERFORM convert_to(pg_catalog.concat_ws(' ', aggregate_type, aggregate_id, event_type, payload, headers), 'UTF8');
+            EXCEPTION WHEN character_not_in_repertoire OR untranslatable_character THEN
+                RETURN outbox_cdc.outbox_refuse('outbox_text_encoding', getdatabaseencoding()::text);
+            END;
+        END IF;
+        -- A legal Kafka topic name. The collation keeps the ranges a-z and A-Z to ASCII.
+        IF aggregate_type COLLATE "C" !~ '^[a-zA-Z0-9._-]+$' OR aggregate_type IN ('.', '..') THEN
+            RETURN outbox_cdc.outbox_refuse('outbox_aggregate_type_legal', aggregate_type);
+        END IF;
+        IF char_length(aggregate_type) > max_type_length THEN
+            RETURN outbox_cdc.outbox_refuse('outbox_aggregate_type_length', char_length(aggregate_type)::text);
+        END IF;
+        -- The whitespace characters of java.lang.String.isBlank, which the router uses for the same rule.
+        IF aggregate_id COLLATE "C"
+                !~ '[^\t-\r\u001c- \u1680\u2000-\u2006\u2008-\u200a\u2028\u2029\u205f\u3000]' THEN
+            RETURN outbox_cdc.outbox_refuse('outbox_aggregate_id_not_blank', NULL);
         END IF;
     END IF;
-    -- The server converts rows to UTF-8 for the connector. A row that it cannot convert would block the slot.
-    IF getdatabaseencoding() <> 'UTF8' THEN
-        BEGIN
-            PERFORM convert_to(pg_catalog.concat_ws(' ', aggregate_type, aggregate_id, event_type, payload, headers), 'UTF8');
-        EXCEPTION WHEN character_not_in_repertoire OR untranslatable_character THEN
-            RETURN outbox_cdc.outbox_refuse('outbox_text_encoding', getdatabaseencoding()::text);
-        END;
-    END IF;
-    -- A legal Kafka topic name. The collation keeps the ranges a-z and A-Z to ASCII.
-    IF aggregate_type COLLATE "C" !~ '^[a-zA-Z0-9._-]+$' OR aggregate_type IN ('.', '..') THEN
-        RETURN outbox_cdc.outbox_refuse('outbox_aggregate_type_legal', aggregate_type);
-    END IF;
-    IF char_length(aggregate_type) > max_type_length THEN
-        RETURN outbox_cdc.outbox_refuse('outbox_aggregate_type_length', char_length(aggregate_type)::text);
-    END IF;
-    -- The whitespace characters of java.lang.String.isBlank, which the router uses for the same rule.
-    IF aggregate_id COLLATE "C"
-            !~ '[^\t-\r\u001c- \u1680\u2000-\u2006\u2008-\u200a\u2028\u2029\u205f\u3000]' THEN
-        RETURN outbox_cdc.outbox_refuse('outbox_aggregate_id_not_blank', NULL);
-    END IF;
-    IF jsonb_typeof(headers) NOT IN ('object', 'null') THEN
-        RETURN outbox_cdc.outbox_refuse('outbox_headers_object', jsonb_typeof(headers));
-    END IF;
-    -- A stored event may have such a name, so a replay and the restore of a dump, which turns that setting off, are exempt.
-    IF jsonb_typeof(headers) = 'object' AND NOT jsonb_exists(headers, 'outbox-replay')
-            AND current_setting('check_function_bodies')::boolean THEN
-        IF EXISTS (SELECT FROM jsonb_object_keys(headers) AS header
-                WHERE header COLLATE "C" ~* '^(id$|eventtype$|outbox[.]|__debezium[.])') THEN
-            RETURN outbox_cdc.outbox_refuse('outbox_headers_reserved', NULL);
+    IF headers IS NOT NULL THEN
+        IF headers::text COLLATE "C" ~* '^[^{]|"(id"|eventt|outbox[.]|__)' THEN
+            IF jsonb_typeof(headers) NOT IN ('object', 'null') THEN
+                RETURN outbox_cdc.outbox_refuse('outbox_headers_object', jsonb_typeof(headers));
+            END IF;
+            -- A stored event may have such a name, so a replay and the restore of a dump, which turns that setting off, are exempt.
+            IF jsonb_typeof(headers) = 'object' AND NOT jsonb_exists(headers, 'outbox-replay')
+                    AND current_setting('check_function_bodies')::boolean THEN
+                IF EXISTS (SELECT FROM jsonb_object_keys(headers) AS header
+                        WHERE header COLLATE "C" ~* '^(id$|eventtype$|outbox[.]|__debezium[.])') THEN
+                    RETURN outbox_cdc.outbox_refuse('outbox_headers_reserved', NULL);
+                END IF;
+            END IF;
         END IF;
+    END IF;
+    -- A row is never smaller than its values, and an array holds them uncompressed.
+    IF payload IS NOT NULL AND pg_catalog.pg_column_compression(payload) IS NULL AND pg_catalog.pg_column_compression(headers) IS NULL
+            AND pg_catalog.pg_column_size(ROW(ARRAY[aggregate_id, event_type], payload, headers)) <= max_record_bytes / 500 THEN
+        RETURN true;
     END IF;
     IF payload IS NULL AND NOT null_payload THEN
         RETURN outbox_cdc.outbox_refuse('outbox_payload_not_null', NULL);
