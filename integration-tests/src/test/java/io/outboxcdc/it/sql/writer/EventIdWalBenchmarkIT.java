@@ -13,22 +13,24 @@ import java.util.Map;
 import static org.assertj.core.api.Assertions.assertThat;
 
 /**
- * Measures the WAL of an event in an empty outbox and beside a week's rows. PostgreSQL logs a whole page at its first change
- * after a checkpoint, so each measurement is one checkpoint interval: five minutes of the week's 2,016.
+ * Measures the WAL of an event in an empty outbox and beside a week's rows, also in Debezium's table. PostgreSQL logs a whole
+ * page at its first change after a checkpoint, so each measurement is one checkpoint interval: five minutes of the week's
+ * 2,016.
  */
 @Tag("benchmark")
 class EventIdWalBenchmarkIT {
 
     private static final int EVENTS_PER_CHECKPOINT = 1000;
     private static final int ROWS_OF_A_WEEK = 2016 * EVENTS_PER_CHECKPOINT;
+    private static final Map<String, String> SETTINGS =
+            Map.of("wal_level", "logical", "autovacuum", "off", "max_wal_size", "10GB");
 
     @RegisterExtension
     final Databases databases = new Databases();
 
     @Test
     void aWeeksRowsHardlyAddToTheWalOfAnEvent() throws SQLException {
-        TestDatabase database = databases.create(
-                PostgresVersion.PG18, Map.of("wal_level", "logical", "autovacuum", "off", "max_wal_size", "10GB"));
+        TestDatabase database = databases.create(PostgresVersion.PG18, SETTINGS);
         database.apply();
         long empty = walPerEvent(database);
         long timeOrdered = walPerEventAfterAWeek(database);
@@ -36,16 +38,21 @@ class EventIdWalBenchmarkIT {
         database.run("TRUNCATE outbox", "ALTER TABLE outbox ALTER id SET DEFAULT gen_random_uuid()");
         long random = walPerEventAfterAWeek(database);
 
+        TestDatabase stock = databases.create(PostgresVersion.PG18, SETTINGS);
+        stock.run(InsertCpuBenchmarkIT.DEBEZIUMS_TABLE);
+        long debezium = walPerEventAfterAWeek(stock);
+
         System.out.printf(
-                "WAL per event: %d bytes in an empty outbox. Beside %d rows: %d with the default ids, %d with random ones%n",
-                empty, ROWS_OF_A_WEEK, timeOrdered, random);
+                "WAL per event: %d bytes in an empty outbox. Beside %d rows: %d with the default ids, %d with random ones,"
+                        + " %d in Debezium's table with random ones%n",
+                empty, ROWS_OF_A_WEEK, timeOrdered, random, debezium);
         assertThat(timeOrdered).isLessThanOrEqualTo(empty * 12 / 10);
         assertThat(random).as("the table is large enough to show the cost").isGreaterThan(empty * 5);
     }
 
     private static long walPerEventAfterAWeek(TestDatabase database) throws SQLException {
-        database.run("INSERT INTO outbox (aggregate_type, aggregate_id, payload)"
-                + " SELECT 'order', n, '{}' FROM generate_series(1, " + ROWS_OF_A_WEEK + ") AS n");
+        database.run("INSERT INTO outbox (aggregate_type, aggregate_id, event_type, payload)"
+                + " SELECT 'order', n, 'OrderPlaced', '{}' FROM generate_series(1, " + ROWS_OF_A_WEEK + ") AS n");
         return walPerEvent(database);
     }
 
