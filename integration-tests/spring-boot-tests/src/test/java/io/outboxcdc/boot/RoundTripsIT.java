@@ -11,6 +11,7 @@ import org.springframework.kafka.config.KafkaListenerEndpointRegistry;
 import org.springframework.kafka.listener.MessageListenerContainer;
 import org.springframework.transaction.annotation.Transactional;
 
+import java.lang.management.ManagementFactory;
 import java.sql.Connection;
 import java.sql.PreparedStatement;
 import java.sql.SQLException;
@@ -30,7 +31,18 @@ import static org.junit.jupiter.api.Assumptions.assumeTrue;
 /** What the inbox costs on a network, beside a plain transactional listener. Each effect is one statement. */
 class RoundTripsIT extends ListenerFixture {
 
-    record Call(int roundTrips, long nanos) {}
+    private static final int ROUND_SIZE = Integer.getInteger("round.size", 5_000);
+
+    record Call(int roundTrips, long nanos, long cpuNanos) {}
+
+    /** A rate, and what one message costs the listener's thread and PostgreSQL. */
+    record Cost(double rate, double threadMicros, double databaseMicros, long walBytes) {
+        @Override
+        public String toString() {
+            return "%.0f messages/s, CPU %.0f us in Java and %.0f in PostgreSQL, %d bytes of WAL"
+                    .formatted(rate, threadMicros, databaseMicros, walBytes);
+        }
+    }
 
     static class Listeners extends Recording {
         private final List<Call> calls = Collections.synchronizedList(new ArrayList<>());
@@ -65,7 +77,10 @@ class RoundTripsIT extends ListenerFixture {
         }
 
         private void called() {
-            calls.add(new Call(RoundTripSockets.countOfThisThread(), System.nanoTime()));
+            // Reading the CPU time is a system call, so only the calls at the ends of a round do it.
+            boolean isEnd = calls.isEmpty() || calls.size() == ROUND_SIZE - 1;
+            long cpu = isEnd ? ManagementFactory.getThreadMXBean().getCurrentThreadCpuTime() : 0;
+            calls.add(new Call(RoundTripSockets.countOfThisThread(), System.nanoTime(), cpu));
         }
     }
 
@@ -118,27 +133,56 @@ class RoundTripsIT extends ListenerFixture {
         }
     }
 
-    /** The listeners take turns to go first. The first four rounds only warm up the JIT compiler. */
+    /**
+     * The listeners take turns to go first. The first four rounds only warm up the JIT compiler. The inbox starts with a week's claims
+     * at two messages a second.
+     */
     @Test
     @Tag("benchmark")
     void printsTheRatesBesideTheDatabase() {
         // The inbox always waits for its commit, so the plain listener must too.
         database.execute(
                 "ALTER DATABASE " + column("SELECT current_database()").get(0) + " SET synchronous_commit = on");
-        int messages = Integer.getInteger("round.size", 5_000);
         startWith(Duration.ZERO, 500, Application.WITHOUT_JPA);
+        FullInbox.fill(database, topic, Integer.getInteger("inbox.rows", FullInbox.WEEK));
+        List<Double> ratios = new ArrayList<>();
         for (int round = -3; round <= 6; round++) {
-            burst(messages, 1_000);
-            Map<String, Double> rates = new HashMap<>();
+            burst(ROUND_SIZE, 1_000);
+            Map<String, Cost> costs = new HashMap<>();
             for (String name : round % 2 == 0 ? List.of("plain", "listener") : List.of("listener", "plain")) {
-                rates.put(name, rate(consume(name, messages, 500)));
+                costs.put(name, measure(name));
             }
+            double ratio = costs.get("listener").rate() / costs.get("plain").rate();
             System.out.printf(
-                    "%s: plain %.0f messages/s; times that: listener %.2f%n",
-                    round < 1 ? "Warm-up" : "Round " + round,
-                    rates.get("plain"),
-                    rates.get("listener") / rates.get("plain"));
+                    "%s: %.2f. Plain: %s. Inbox: %s%n",
+                    round < 1 ? "Warm-up" : "Round " + round, ratio, costs.get("plain"), costs.get("listener"));
+            if (round > 0) {
+                ratios.add(ratio);
+            }
         }
+        Collections.sort(ratios);
+        System.out.printf("Median: %.2f of the plain listener's rate%n", (ratios.get(2) + ratios.get(3)) / 2);
+    }
+
+    private Cost measure(String listener) {
+        String start = column("SELECT pg_current_wal_insert_lsn()").getFirst();
+        Duration before = backendsCpu();
+        List<Call> calls = consume(listener, ROUND_SIZE, 500);
+        Duration backends = backendsCpu().minus(before);
+        long wal = database.queryForObject("SELECT pg_current_wal_insert_lsn() - ?::pg_lsn", Long.class, start);
+        long thread = calls.getLast().cpuNanos - calls.getFirst().cpuNanos;
+        return new Cost(rate(calls), thread / 1e3 / ROUND_SIZE, backends.toNanos() / 1e3 / ROUND_SIZE, wal / ROUND_SIZE);
+    }
+
+    private Duration backendsCpu() {
+        return database
+                .queryForList(
+                        "SELECT pid FROM pg_stat_activity WHERE backend_type = 'client backend' AND pid <> pg_backend_pid()",
+                        Long.class)
+                .stream()
+                .flatMap(pid -> ProcessHandle.of(pid).stream())
+                .flatMap(backend -> backend.info().totalCpuDuration().stream())
+                .reduce(Duration.ZERO, Duration::plus);
     }
 
     private static double rate(List<Call> calls) {
