@@ -2,6 +2,7 @@ package io.outboxcdc.boot;
 
 import io.outboxcdc.client.inbox.Inbox;
 import io.outboxcdc.client.inbox.InboxConsumer;
+import org.apache.kafka.clients.consumer.ConsumerRecord;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -18,10 +19,11 @@ import java.sql.SQLException;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.Collections;
-import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
+import java.util.TreeMap;
+import java.util.UUID;
 import java.util.stream.IntStream;
 import javax.sql.DataSource;
 
@@ -51,6 +53,15 @@ class RoundTripsIT extends ListenerFixture {
         @KafkaListener(id = "plain", groupId = TOPIC + "-plain", topics = TOPIC, autoStartup = "false")
         public void plain(String payload) {
             effect(payload);
+            called();
+        }
+
+        /** The least that deduplication costs: a claim, without order per key, retries, stored offsets or a commit guard. */
+        @Transactional
+        @KafkaListener(id = "claiming", groupId = TOPIC + "-claiming", topics = TOPIC, autoStartup = "false")
+        public void claiming(ConsumerRecord<String, String> record) {
+            jdbc.update(FullInbox.CLAIM, record.topic(), UUID.randomUUID().toString());
+            effect(record.value());
             called();
         }
 
@@ -144,24 +155,25 @@ class RoundTripsIT extends ListenerFixture {
         database.execute(
                 "ALTER DATABASE " + column("SELECT current_database()").get(0) + " SET synchronous_commit = on");
         startWith(Duration.ZERO, 500, Application.WITHOUT_JPA);
-        FullInbox.fill(database, topic, Integer.getInteger("inbox.rows", FullInbox.WEEK));
-        List<Double> ratios = new ArrayList<>();
+        FullInbox.fill(database, topic);
+        List<String> listeners = new ArrayList<>(List.of("plain", "claiming", "listener"));
+        Map<String, List<Double>> ratios = new TreeMap<>();
         for (int round = -3; round <= 6; round++) {
             burst(ROUND_SIZE, 1_000);
-            Map<String, Cost> costs = new HashMap<>();
-            for (String name : round % 2 == 0 ? List.of("plain", "listener") : List.of("listener", "plain")) {
-                costs.put(name, measure(name));
-            }
-            double ratio = costs.get("listener").rate() / costs.get("plain").rate();
-            System.out.printf(
-                    "%s: %.2f. Plain: %s. Inbox: %s%n",
-                    round < 1 ? "Warm-up" : "Round " + round, ratio, costs.get("plain"), costs.get("listener"));
-            if (round > 0) {
-                ratios.add(ratio);
+            Collections.rotate(listeners, 1);
+            Map<String, Cost> costs = new TreeMap<>();
+            listeners.forEach(name -> costs.put(name, measure(name)));
+            for (String name : costs.keySet()) {
+                double ratio = costs.get(name).rate() / costs.get("plain").rate();
+                System.out.printf(
+                        "%s, %s: %.2f; %s%n", round < 1 ? "Warm-up" : "Round " + round, name, ratio, costs.get(name));
+                if (round > 0) {
+                    ratios.computeIfAbsent(name, _ -> new ArrayList<>()).add(ratio);
+                }
             }
         }
-        Collections.sort(ratios);
-        System.out.printf("Median: %.2f of the plain listener's rate%n", (ratios.get(2) + ratios.get(3)) / 2);
+        ratios.forEach((name, each) ->
+                System.out.printf("Median, %s: %.2f of the plain listener's rate%n", name, Timings.median(each)));
     }
 
     private Cost measure(String listener) {
