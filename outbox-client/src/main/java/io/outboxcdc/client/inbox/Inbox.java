@@ -151,6 +151,10 @@ public final class Inbox {
             throws SQLException {
         Set<Claim> claimed = new HashSet<>();
         List<Claim> remaining = messages.stream().map(Claim::of).toList();
+        // The server prepares the update of a claim's topics at each execution, and a generated UUID never needs it.
+        if (remaining.size() == 1 && remaining.getFirst().topic().isEmpty()) {
+            return claim(connection, remaining.getFirst().id(), following) ? new HashSet<>(remaining) : claimed;
+        }
         RoundTrip statements = new RoundTrip();
         // A statement cannot change a row twice. The first one locks every id, so the others cannot deadlock.
         while (!remaining.isEmpty()) {

@@ -19,21 +19,12 @@ final class IndexPlans {
                     + SETTINGS;
     private static final String RESTORE =
             "SELECT set_config(name, current_setting('outbox_inbox.' || name), true) FROM " + SETTINGS;
-    private static final String FORBID_SORT =
-            "SELECT set_config('outbox_inbox.enable_sort', current_setting('enable_sort'), true), set_config('enable_sort', 'off', true)";
-    private static final String RESTORE_SORT =
-            "SELECT set_config('enable_sort', current_setting('outbox_inbox.enable_sort'), true)";
 
     private IndexPlans() {}
 
     /** Restores the settings after the statements, because a handler can follow in the same transaction. */
     static RoundTrip around(RoundTrip statements) {
         return new RoundTrip().add(FORCE).then(statements).add(RESTORE);
-    }
-
-    /** A cheaper {@link #around}, for a query whose order only one index provides. Every other plan would have to sort. */
-    static RoundTrip aroundOrdered(RoundTrip query) {
-        return new RoundTrip().add(FORBID_SORT).then(query).add(RESTORE_SORT);
     }
 
     /** For the rest of a transaction without handlers. Its statements are rare, so each is planned for the table's current size. */

@@ -28,9 +28,14 @@ final class MessageStore {
     /** PostgreSQL's timestamps start in 4714 BC, and some Kafka producers allow negative timestamps. */
     private static final Instant FIRST_TIME = Instant.parse("-4000-01-01T00:00:00Z");
 
+    /**
+     * Follows every claim, so it avoids the statements of {@link IndexPlans}. The series makes any plan without the lane index sort a
+     * thousand rows, which costs more than that index even for an empty table. The limit stops the series at its first row.
+     */
     private static final String HELD_LANES = """
             SELECT id FROM %s AS asked (id) CROSS JOIN LATERAL (
-                SELECT FROM %s WHERE consumer = ? AND lane BETWEEN asked.id AND asked.id ORDER BY lane, seq LIMIT 1) AS head""";
+                SELECT FROM %s, (SELECT generate_series(1, 1000)) AS series
+                WHERE consumer = ? AND lane BETWEEN asked.id AND asked.id ORDER BY lane, seq LIMIT 1) AS head""";
 
     private static final String STORE = """
             INSERT INTO %s (consumer, message_id, lane, topic, record_partition, record_offset,
@@ -80,11 +85,11 @@ final class MessageStore {
     RoundTrip findHeldLanes(List<InboxMessage> messages, Set<UUID> held) {
         List<UUID> lanes = messages.stream().map(InboxMessage::lane).distinct().toList();
         ParameterRows<UUID> asked = new ParameterRows<>(lanes).column("uuid", lane -> lane);
-        return IndexPlans.aroundOrdered(new RoundTrip()
+        return new RoundTrip()
                 .query(
                         HELD_LANES.formatted(asked.sql(), messageTable),
                         asked.values(List.of(), List.of(consumer)),
-                        row -> held.add(row.getObject(1, UUID.class))));
+                        row -> held.add(row.getObject(1, UUID.class)));
     }
 
     /** Appends messages to their lanes. A message that is already stored keeps its position. */

@@ -49,7 +49,7 @@ final class OffsetTable {
     private static final String EXTEND = """
             INSERT INTO %s AS stored (consumer, topic, record_partition, range_id, first_offset, next_offset, segment,
                 newest_time, group_id)
-            SELECT ?, *, ? FROM %s AS added ORDER BY 4
+            SELECT ?, *, ? FROM %s AS added %s
             ON CONFLICT (consumer, topic, record_partition, range_id, segment) DO UPDATE
             SET next_offset = greatest(stored.next_offset, excluded.next_offset),
                 segment = greatest(stored.next_offset, excluded.next_offset) / %s,
@@ -142,7 +142,7 @@ final class OffsetTable {
                 .column("bigint", Extension::newestTime);
         return new RoundTrip()
                 .add(
-                        EXTEND.formatted(table, added.sql(), SEGMENT_OFFSETS),
+                        EXTEND.formatted(table, added.sql(), extensions.size() == 1 ? "" : "ORDER BY 4", SEGMENT_OFFSETS),
                         added.values(List.of(inbox.consumer(), group), List.of()),
                         executed -> requireComplete(executed, extensions));
     }

@@ -96,9 +96,16 @@ final class Transaction implements AutoCloseable {
 
     /** The statements that {@link #forHandlers()} needs. Running them with an earlier statement saves it a round trip. */
     RoundTrip commitGuard() {
-        return new RoundTrip()
-                .add(SESSION, List.of(), executed -> session = sessionOf(executed))
-                .add(REFUSE_COMMIT, List.of(), executed -> guarded = true);
+        RoundTrip guard = new RoundTrip();
+        if (watchesSession()) {
+            guard.add(SESSION, List.of(), executed -> session = sessionOf(executed));
+        }
+        return guard.add(REFUSE_COMMIT, List.of(), executed -> guarded = true);
+    }
+
+    /** A framework's commit returns the connection to the pool, so it is too late to abort it. The next claim that fails does. */
+    private boolean watchesSession() {
+        return !(connection instanceof CheckedCommit);
     }
 
     /**
@@ -151,9 +158,10 @@ final class Transaction implements AutoCloseable {
     }
 
     private void allowCommit(Connection target, String suffix) throws SQLException {
-        try (PreparedStatement statement = target.prepareStatement(SESSION + "; " + ALLOW_COMMIT + suffix)) {
+        String check = watchesSession() ? SESSION + "; " + ALLOW_COMMIT : ALLOW_COMMIT;
+        try (PreparedStatement statement = target.prepareStatement(check + suffix)) {
             statement.execute();
-            sessionChanged = !sessionOf(statement).equals(session);
+            sessionChanged = watchesSession() && !sessionOf(statement).equals(session);
         } catch (SQLException e) {
             if (INVALID_CURSOR_NAME.equals(e.getSQLState())) {
                 throw new SQLException(
