@@ -18,7 +18,8 @@ final class JsonbEscapes {
 
     /** The rest of a sentence about the JSON text; empty if {@code jsonb} accepts its escapes. */
     static Optional<String> problem(String text) {
-        if (!text.contains("\\u")) {
+        // Only U+0000 and the surrogates, from U+D800, can be rejected.
+        if (!text.contains("\\u0000") && !text.contains("\\ud") && !text.contains("\\uD")) {
             return Optional.empty();
         }
         return StorableText.problem(ESCAPE.matcher(text).replaceAll(escape -> {

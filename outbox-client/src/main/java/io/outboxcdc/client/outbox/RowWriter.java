@@ -12,16 +12,9 @@ import java.sql.SQLException;
 import java.sql.Types;
 import java.util.Collections;
 import java.util.List;
-import java.util.regex.Pattern;
 
 /** Inserts validated rows, in one round trip with their aggregates' locks. Thread-safe. */
 final class RowWriter {
-
-    /**
-     * Matches the escapes that {@code bytea} input decodes silently: one escaped byte, or the hex prefix. Other JSON escapes
-     * cause an error.
-     */
-    private static final Pattern OTHER_AS_BYTES = Pattern.compile("\\\\[\\\\0-7]|^\\\\x");
 
     private static final String ROW = "(?, ?, ?, ?, ?, ?)";
     private static final int COLUMNS = 6;
@@ -133,13 +126,21 @@ final class RowWriter {
             return false;
         }
         Boolean known = payloadIsBytes;
-        if (known == null
-                || (!known
-                        && texts.stream()
-                                .anyMatch(text -> OTHER_AS_BYTES.matcher(text).find()))) {
+        if (known == null || (!known && texts.stream().anyMatch(RowWriter::changesAsBytes))) {
             known = payloadIs(connection, "bytea");
             payloadIsBytes = known;
         }
         return known;
+    }
+
+    /** Whether {@code bytea} input would silently decode an escaped byte, or the hex prefix. Other JSON escapes cause an error. */
+    static boolean changesAsBytes(String text) {
+        for (int i = text.indexOf('\\'); i >= 0 && i + 1 < text.length(); i = text.indexOf('\\', i + 1)) {
+            char next = text.charAt(i + 1);
+            if (next == '\\' || (next >= '0' && next <= '7')) {
+                return true;
+            }
+        }
+        return text.startsWith("\\x");
     }
 }
