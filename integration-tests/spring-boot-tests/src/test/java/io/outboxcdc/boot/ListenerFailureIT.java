@@ -52,6 +52,27 @@ class ListenerFailureIT extends ListenerFixture {
         }
     }
 
+    static class Executing extends Recording {
+        @KafkaListener(topics = TOPIC, containerFactory = INBOX)
+        void on(OrderPlaced event) {
+            effect(event.item());
+            jdbc.execute(event.item());
+        }
+    }
+
+    @WithAndWithoutWorkers
+    void aListenerCanNeitherEndItsTransactionNorSpoilAPooledConnection(String mode) {
+        start(Executing.class, mode, "outbox.inbox.retry.max-attempts=1");
+        String readOnly = "SET SESSION CHARACTERISTICS AS TRANSACTION READ ONLY";
+
+        List.of("COMMIT", "ROLLBACK").forEach(sql -> place(sql, sql));
+        eventually(() -> assertThat(parked()).hasSize(2));
+        List.of(readOnly, "SELECT 1").forEach(sql -> place("k", sql));
+
+        awaitEffects(readOnly, "SELECT 1");
+        assertThat(parked()).hasSize(2);
+    }
+
     @ParameterizedTest
     @CsvSource({"false, 0", "false, 4", "true, 0", "true, 4"})
     void neitherALostConnectionNorAnAfterCommitFailureIsAnAttempt(boolean jpa, int workers, CapturedOutput log) {

@@ -150,6 +150,22 @@ class InboxClaimsIT extends InboxFixture {
         assertThat(WaitingMessages.of(consumer, "mail").overdue()).isZero();
     }
 
+    /** A plan that is cached while the table is empty also serves a later backlog. */
+    @ParameterizedTest
+    @ValueSource(strings = {"force_generic_plan", "force_custom_plan"})
+    void theLookupAfterAClaimUsesTheLaneIndexOfAnEmptyTable(String plans) throws Exception {
+        database.run(
+                "VACUUM ANALYZE inbox_message",
+                "ALTER ROLE worker SET random_page_cost = 100",
+                "ALTER ROLE worker SET plan_cache_mode = " + plans);
+
+        receive((connection, _) -> connection.createStatement().execute("""
+                        INSERT INTO effect SELECT 'billing', relname FROM pg_class
+                        WHERE starts_with(relname, 'inbox_message') AND pg_stat_get_xact_numscans(oid) > 0"""), RANDOM_ID, "orders");
+
+        assertThat(effects()).containsExactly("inbox_message_lane");
+    }
+
     private void receive(MessageHandler handler, String id, String... topics) throws SQLException {
         for (String topic : topics) {
             receiveRecord(handler, id, topic, "key");
