@@ -87,15 +87,19 @@ class InboxCallsBenchmarkIT extends ListenerFixture {
         Timings.print("InboxConsumer, " + name, consumerMicros(send(messages, bytes), messages, same -> same), plain);
         Timings.print(
                 "InboxConsumer with 4 workers, " + name,
-                consumerMicros(send(messages, bytes), messages, builder -> builder.storeFirst().workers(4)),
+                consumerMicros(
+                        send(messages, bytes),
+                        messages,
+                        builder -> builder.storeFirst().workers(4)),
                 plain);
     }
 
     private double consumerMicros(String source, int messages, UnaryOperator<InboxConsumerBuilder> mode) {
         effects.clear();
-        try (InboxConsumer consumer = mode.apply(InboxConsumer.builder(topic, pool, (connection, _) -> effect(connection))
-                        .kafka("bootstrap.servers", servers)
-                        .topics(source))
+        try (InboxConsumer consumer = mode.apply(
+                        InboxConsumer.builder(topic, pool, (connection, _) -> effect(connection))
+                                .kafka("bootstrap.servers", servers)
+                                .topics(source))
                 .build()) {
             new Thread(consumer).start();
             eventually(() -> assertThat(effects.size()).isEqualTo(messages));
@@ -144,7 +148,8 @@ class InboxCallsBenchmarkIT extends ListenerFixture {
                     try (PreparedStatement delete = connection.prepareStatement(
                             "DELETE FROM inbox WHERE consumer = ? AND claimed_at < now() - ?::interval")) {
                         delete.setString(1, topic);
-                        delete.setString(2, all.minus(step.multipliedBy(2L * number + 2)).toString());
+                        delete.setString(
+                                2, all.minus(step.multipliedBy(2L * number + 2)).toString());
                         delete.execute();
                     }
                 }));

@@ -8,8 +8,10 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.springframework.context.ConfigurableApplicationContext;
 import org.springframework.jdbc.core.JdbcTemplate;
+import org.springframework.jdbc.core.SqlParameterValue;
 import org.springframework.transaction.support.TransactionTemplate;
 
+import java.sql.Types;
 import java.util.List;
 import java.util.UUID;
 import java.util.function.IntUnaryOperator;
@@ -61,20 +63,22 @@ class PublishCallsBenchmarkIT {
         Timings.compare(
                 input.name() + (locking ? ", locked" : ""),
                 input.calls(),
-                number -> transaction.executeWithoutResult(_ -> publisher.publishAll(
-                        aggregates(input, number).stream().map(id -> event(input, id)).toList())),
+                number -> transaction.executeWithoutResult(_ -> publisher.publishAll(aggregates(input, number).stream()
+                        .map(id -> event(input, id))
+                        .toList())),
                 number -> transaction.executeWithoutResult(_ -> {
                     List<String> ids = aggregates(input, number);
                     if (locking) {
                         Object sorted = ids.stream().distinct().sorted().toArray(String[]::new);
                         jdbc.query(LOCK, _ -> {}, sorted);
                     }
-                    jdbc.batchUpdate(INSERT, ids, ids.size(), (statement, id) -> {
-                        statement.setObject(1, UUID.randomUUID());
-                        statement.setString(2, id);
-                        statement.setString(3, input.payload());
-                        statement.setString(4, input.headers() == 0 ? null : headers(input));
-                    });
+                    // A null without a type would make Spring ask the server for it.
+                    var headers = new SqlParameterValue(Types.VARCHAR, input.headers() == 0 ? null : headers(input));
+                    jdbc.batchUpdate(
+                            INSERT,
+                            ids.stream()
+                                    .map(id -> new Object[] {UUID.randomUUID(), id, input.payload(), headers})
+                                    .toList());
                 }));
     }
 

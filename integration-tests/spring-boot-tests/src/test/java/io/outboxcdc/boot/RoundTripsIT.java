@@ -183,7 +183,8 @@ class RoundTripsIT extends ListenerFixture {
         Duration backends = backendsCpu().minus(before);
         long wal = database.queryForObject("SELECT pg_current_wal_insert_lsn() - ?::pg_lsn", Long.class, start);
         long thread = calls.getLast().cpuNanos - calls.getFirst().cpuNanos;
-        return new Cost(rate(calls), thread / 1e3 / ROUND_SIZE, backends.toNanos() / 1e3 / ROUND_SIZE, wal / ROUND_SIZE);
+        return new Cost(
+                rate(calls), thread / 1e3 / ROUND_SIZE, backends.toNanos() / 1e3 / ROUND_SIZE, wal / ROUND_SIZE);
     }
 
     private Duration backendsCpu() {

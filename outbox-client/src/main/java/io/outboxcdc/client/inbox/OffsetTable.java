@@ -142,7 +142,8 @@ final class OffsetTable {
                 .column("bigint", Extension::newestTime);
         return new RoundTrip()
                 .add(
-                        EXTEND.formatted(table, added.sql(), extensions.size() == 1 ? "" : "ORDER BY 4", SEGMENT_OFFSETS),
+                        EXTEND.formatted(
+                                table, added.sql(), extensions.size() == 1 ? "" : "ORDER BY 4", SEGMENT_OFFSETS),
                         added.values(List.of(inbox.consumer(), group), List.of()),
                         executed -> requireComplete(executed, extensions));
     }
