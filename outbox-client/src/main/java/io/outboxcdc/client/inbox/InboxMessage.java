@@ -58,10 +58,12 @@ public record InboxMessage(
 
     /** The last header of that name, as text; empty when there is none. */
     public Optional<String> header(String name) {
-        return headers.stream()
-                .filter(header -> header.name().equals(name))
-                .reduce((first, second) -> second)
-                .flatMap(header -> text(header.value()));
+        for (Header header : headers.reversed()) {
+            if (header.name().equals(name)) {
+                return text(header.value());
+            }
+        }
+        return Optional.empty();
     }
 
     /** The {@code eventType} header, if present. */

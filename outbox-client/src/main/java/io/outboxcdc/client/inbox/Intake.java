@@ -98,7 +98,8 @@ final class Intake {
      * since the message may cause it.
      */
     private void takeReconnecting(InboxMessage message) throws SQLException {
-        if (!Claim.of(message).equals(disconnected) && (unstored == null || !unstored.isOf(message))) {
+        if ((disconnected == null || !disconnected.equals(Claim.of(message)))
+                && (unstored == null || !unstored.isOf(message))) {
             try {
                 takeBatch(List.of(message));
                 return;
@@ -206,7 +207,10 @@ final class Intake {
                     : claimForHandlers(transaction, messages, held);
             fresh = claimed.size();
             List<InboxMessage> toHandle = new ArrayList<>();
-            claimed.forEach(message -> (storeFirst || held.contains(message.lane()) ? toStore : toHandle).add(message));
+            for (InboxMessage message : claimed) {
+                boolean waits = storeFirst || (!held.isEmpty() && held.contains(message.lane()));
+                (waits ? toStore : toHandle).add(message);
+            }
             if (!toStore.isEmpty()) {
                 store.store(connection, toStore);
             }

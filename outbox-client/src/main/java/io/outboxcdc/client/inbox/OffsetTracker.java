@@ -19,7 +19,6 @@ import java.util.Optional;
 import java.util.Set;
 import java.util.concurrent.TimeUnit;
 import java.util.function.Function;
-import java.util.stream.Collectors;
 
 /**
  * Detects that the database has lost commits, as in an asynchronous failover or a restore, and makes one Kafka consumer reread them.
@@ -196,8 +195,10 @@ final class OffsetTracker implements Claims {
     }
 
     private static Map<TopicPartition, Long> highest(List<InboxMessage> messages, Function<InboxMessage, Long> value) {
-        return messages.stream()
-                .collect(Collectors.toMap(
-                        message -> new TopicPartition(message.topic(), message.partition()), value, Math::max));
+        Map<TopicPartition, Long> highest = new HashMap<>();
+        for (InboxMessage message : messages) {
+            highest.merge(new TopicPartition(message.topic(), message.partition()), value.apply(message), Math::max);
+        }
+        return highest;
     }
 }

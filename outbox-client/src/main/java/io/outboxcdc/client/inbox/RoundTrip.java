@@ -10,7 +10,7 @@ import java.sql.SQLException;
 import java.sql.Statement;
 import java.util.ArrayList;
 import java.util.List;
-import java.util.stream.Collectors;
+import java.util.StringJoiner;
 
 /**
  * Statements that are sent to the database together. They run in order, each with its own snapshot under READ COMMITTED, and the first
@@ -67,11 +67,14 @@ final class RoundTrip {
     }
 
     private static void send(Connection connection, List<Step> together) throws SQLException {
-        String sql = together.stream().map(Step::sql).collect(Collectors.joining("; "));
-        try (PreparedStatement statement = connection.prepareStatement(sql)) {
-            Jdbc.bind(
-                    statement,
-                    together.stream().flatMap(step -> step.values().stream()).toArray());
+        StringJoiner sql = new StringJoiner("; ");
+        List<Object> values = new ArrayList<>();
+        for (Step step : together) {
+            sql.add(step.sql());
+            values.addAll(step.values());
+        }
+        try (PreparedStatement statement = connection.prepareStatement(sql.toString())) {
+            Jdbc.bind(statement, values.toArray());
             statement.execute();
             for (Step step : together) {
                 step.reader().read(statement);
