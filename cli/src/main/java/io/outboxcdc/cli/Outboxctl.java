@@ -1,5 +1,6 @@
 package io.outboxcdc.cli;
 
+import io.outboxcdc.cli.arguments.PipelineCommand;
 import io.outboxcdc.cli.audit.AuditCommand;
 import io.outboxcdc.cli.completion.CompletionCommand;
 import io.outboxcdc.cli.connector.ControlCommand;
@@ -21,7 +22,8 @@ import io.outboxcdc.cli.slot.SlotCommand;
 import io.outboxcdc.cli.status.StatusCommand;
 import io.outboxcdc.cli.tail.TailCommand;
 import io.outboxcdc.cli.verify.VerifyCommand;
-import io.outboxcdc.router.OutboxConverter;
+import io.outboxcdc.pipeline.kafka.KafkaClients;
+import io.outboxcdc.service.BoundedHttp;
 import io.outboxcdc.service.DriverLog;
 import io.outboxcdc.service.ProcessText;
 import io.outboxcdc.service.Values;
@@ -32,6 +34,7 @@ import picocli.CommandLine.Help;
 import picocli.CommandLine.HelpCommand;
 import picocli.CommandLine.ITypeConverter;
 import picocli.CommandLine.IVersionProvider;
+import picocli.CommandLine.Model.CommandSpec;
 import picocli.CommandLine.Model.UsageMessageSpec;
 import picocli.CommandLine.Option;
 import picocli.CommandLine.ParseResult;
@@ -43,10 +46,13 @@ import java.nio.charset.Charset;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.time.Instant;
+import java.util.ArrayList;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.function.Function;
+import java.util.function.Predicate;
+import java.util.stream.Stream;
 
 /** Entry point of the command line. */
 @Command(
@@ -55,8 +61,10 @@ import java.util.function.Function;
         mixinStandardHelpOptions = true,
         scope = ScopeType.INHERIT,
         versionProvider = Outboxctl.BuildVersion.class,
-        synopsisSubcommandLabel = "COMMAND",
-        subcommands = {
+        synopsisSubcommandLabel = "COMMAND")
+public final class Outboxctl {
+
+    private static final List<Class<?>> COMMANDS = List.of(
             InitCommand.class,
             SchemaCommand.class,
             DeployCommand.class,
@@ -76,9 +84,9 @@ import java.util.function.Function;
             ControlCommand.Pause.class,
             ControlCommand.Stop.class,
             ControlCommand.Resume.class,
-            ControlCommand.Restart.class
-        })
-public final class Outboxctl {
+            ControlCommand.Restart.class,
+            CompletionCommand.class,
+            HelpCommand.class);
 
     @Option(
             names = "--config",
@@ -93,10 +101,15 @@ public final class Outboxctl {
     /** Runs one command and exits with 0 on success, 1 on failure, or 2 for invalid arguments. */
     public static void main(String[] arguments) {
         DriverLog.withholdUrls();
+        // No option has such a type, and their converters would load JDBC for the help.
+        System.setProperty("picocli.converters.excludes", "java.sql.*");
         // The writers are built directly on the streams, so that checkError() reports a closed pipe.
         PrintWriter out = new PrintWriter(System.out, true, Charset.defaultCharset());
         PrintWriter err = new PrintWriter(System.err, true, Charset.defaultCharset());
-        System.exit(execute(commandLine(System.getenv(), Interruption.install()), out, err, arguments));
+        int exitCode =
+                execute(commandLine(System.getenv(), Interruption.install(), neededBy(arguments)), out, err, arguments);
+        BoundedHttp.release();
+        System.exit(exitCode);
     }
 
     /**
@@ -106,7 +119,7 @@ public final class Outboxctl {
      * @param environment used instead of the process environment
      */
     public static int run(Map<String, String> environment, PrintWriter out, PrintWriter err, String... arguments) {
-        CommandLine command = commandLine(environment, new Interruption());
+        CommandLine command = commandLine(environment, new Interruption(), neededBy(arguments));
         return execute(command.setColorScheme(Help.defaultColorScheme(Help.Ansi.OFF)), out, err, arguments);
     }
 
@@ -121,23 +134,46 @@ public final class Outboxctl {
 
     /** The command tree, including the commands of each {@link CommandProvider}. */
     public static CommandLine commandLine(Map<String, String> environment, Interruption interruption) {
+        return commandLine(environment, interruption, _ -> true);
+    }
+
+    /** Building every command with its options would take half of a run's startup, so the others have only their line of the help. */
+    private static CommandLine commandLine(
+            Map<String, String> environment, Interruption interruption, Predicate<Command> isNeeded) {
         CommandLine root = new CommandLine(new Outboxctl(), new Invocation(environment, interruption));
-        CommandProvider.installed()
-                .flatMap(provider -> provider.commands().stream())
-                .forEach(root::addSubcommand);
+        List<Class<?>> types = new ArrayList<>(COMMANDS);
+        CommandProvider.installed().forEach(provider -> types.addAll(provider.commands()));
+        for (Class<?> type : types) {
+            Command command = type.getAnnotation(Command.class);
+            root.addSubcommand(isNeeded.test(command) ? type : summary(command));
+        }
         root.getHelpSectionMap()
                 .put(
                         UsageMessageSpec.SECTION_KEY_COMMAND_LIST_HEADING,
                         help -> help.commandSpec().parent() == null ? "" : help.commandListHeading());
         root.getHelpSectionMap().put(UsageMessageSpec.SECTION_KEY_COMMAND_LIST, CommandGroups::render);
-        return root.addSubcommand(CompletionCommand.class)
-                .addSubcommand(HelpCommand.class)
-                .setExecutionStrategy(parsed -> executeEscaped(parsed, environment))
+        return root.setExecutionStrategy(parsed -> executeEscaped(parsed, environment))
                 .registerConverter(Duration.class, converter(Outboxctl::duration))
                 .registerConverter(Instant.class, converter(text -> Values.instant(text, Instant.now())))
                 .setCaseInsensitiveEnumValuesAllowed(true)
                 .setParameterExceptionHandler(ErrorReport::explain)
                 .setExecutionExceptionHandler(new ErrorReport(interruption));
+    }
+
+    /** The commands that the arguments name. A completion script covers all, and picocli reads further arguments from an {@code @FILE}. */
+    private static Predicate<Command> neededBy(String[] arguments) {
+        List<String> words = List.of(arguments);
+        if (words.contains("completion") || words.stream().anyMatch(word -> word.startsWith("@"))) {
+            return _ -> true;
+        }
+        return command ->
+                words.contains(command.name()) || Stream.of(command.aliases()).anyMatch(words::contains);
+    }
+
+    private static CommandSpec summary(Command command) {
+        CommandSpec summary = CommandSpec.create().name(command.name()).aliases(command.aliases());
+        summary.usageMessage().header(command.header()).description(command.description());
+        return summary;
     }
 
     /**
@@ -150,6 +186,9 @@ public final class Outboxctl {
             return help;
         }
         ProcessText.requireIntact(parsed, environment);
+        if (parsed.asCommandLineList().getLast().getCommand() instanceof PipelineCommand) {
+            KafkaClients.preload();
+        }
         CommandLine root = parsed.commandSpec().commandLine();
         root.setOut(TerminalText.escaping(root.getOut())).setErr(TerminalText.escaping(root.getErr()));
         return new CommandLine.RunLast().execute(parsed);
@@ -171,12 +210,12 @@ public final class Outboxctl {
         };
     }
 
-    /** The product's version, which is that of the bundled plugin. */
+    /** Comes from the manifest, because picocli asks for it at every start. */
     static final class BuildVersion implements IVersionProvider {
 
         @Override
         public String[] getVersion() {
-            return new String[] {"outboxctl " + new OutboxConverter().version()};
+            return new String[] {"outboxctl " + Outboxctl.class.getPackage().getImplementationVersion()};
         }
     }
 

@@ -3,6 +3,7 @@ package io.outboxcdc.cli;
 import com.sun.net.httpserver.HttpServer;
 import io.outboxcdc.cli.console.Interruption;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 import picocli.CommandLine;
@@ -13,6 +14,8 @@ import java.io.PrintWriter;
 import java.io.StringWriter;
 import java.net.InetAddress;
 import java.net.InetSocketAddress;
+import java.nio.file.Files;
+import java.nio.file.Path;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
@@ -110,6 +113,27 @@ class OutboxctlTest {
                         .filter(line -> line.matches("  \\w.*"))
                         .map(line -> line.strip().split(" ", 2)[0]))
                 .containsExactly("completion", "help");
+    }
+
+    @ParameterizedTest
+    @ValueSource(
+            strings = {"--help", "help", "help slot", "dead-letters list -h", "--config=x status -h", "statsu", "@FILE"
+            })
+    void aRunPrintsTheSameAsTheWholeCommandTree(String line, @TempDir Path folder) throws IOException {
+        Path file = Files.writeString(folder.resolve("arguments"), "doctor --help");
+        String[] arguments = line.replace("FILE", file.toString()).split(" ", -1);
+        StringWriter expected = new StringWriter();
+        PrintWriter whole = new PrintWriter(expected);
+        int exitCode = Outboxctl.commandLine(Map.of(), new Interruption())
+                .setColorScheme(CommandLine.Help.defaultColorScheme(CommandLine.Help.Ansi.OFF))
+                .setOut(whole)
+                .setErr(whole)
+                .execute(arguments);
+        StringWriter text = new StringWriter();
+        PrintWriter console = new PrintWriter(text);
+
+        assertThat(Outboxctl.run(Map.of(), console, console, arguments)).isEqualTo(exitCode);
+        assertThat(text).hasToString(expected.toString());
     }
 
     @Test

@@ -13,8 +13,12 @@ import org.apache.kafka.common.config.ConfigResource;
 import org.apache.kafka.common.errors.AuthorizationException;
 import org.apache.kafka.common.errors.UnknownTopicOrPartitionException;
 import org.apache.kafka.common.errors.UnsupportedVersionException;
+import org.apache.kafka.common.protocol.ApiKeys;
+import org.apache.kafka.common.protocol.Errors;
 import org.apache.kafka.common.serialization.ByteArrayDeserializer;
+import org.slf4j.LoggerFactory;
 
+import java.lang.management.ManagementFactory;
 import java.time.Duration;
 import java.util.Collection;
 import java.util.HashMap;
@@ -34,6 +38,19 @@ public final class KafkaClients {
     public static final Duration TIMEOUT = Duration.ofSeconds(20);
 
     private KafkaClients() {}
+
+    /** Loads what a JVM's first client needs in the background, so that a command can ask Connect and the database meanwhile. */
+    public static void preload() {
+        // SLF4J prints a warning if a second thread uses it while it initializes.
+        LoggerFactory.getILoggerFactory();
+        Thread.ofPlatform().daemon().start(() -> {
+            var _ = List.of(
+                    ConsumerConfig.configNames(),
+                    ApiKeys.FETCH,
+                    Errors.NONE,
+                    ManagementFactory.getPlatformMBeanServer());
+        });
+    }
 
     public static Properties settings(Map<?, ?> client) {
         Properties settings = new Properties();
