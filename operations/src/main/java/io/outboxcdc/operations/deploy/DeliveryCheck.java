@@ -19,6 +19,7 @@ import java.time.Duration;
 import java.util.List;
 import java.util.Optional;
 import java.util.function.BiFunction;
+import java.util.function.BooleanSupplier;
 import java.util.function.Consumer;
 import java.util.function.Supplier;
 
@@ -39,22 +40,32 @@ final class DeliveryCheck {
     private final ConnectClient connect;
     private final DeploymentRequest request;
     private final Pipeline pipeline;
-    private final boolean expected;
-    private final boolean newTask;
 
-    DeliveryCheck(ConnectClient connect, DeploymentRequest request, Deployment.Plan plan) {
+    DeliveryCheck(ConnectClient connect, DeploymentRequest request) {
         this.connect = connect;
         this.request = request;
         this.pipeline = Pipeline.of(request.settings());
-        this.newTask = !plan.changes().isEmpty()
-                || plan.existing().filter(found -> found.reported().isRunning()).isEmpty();
+    }
+
+    /** Notes the position of the running task. The result tells whether the task has advanced it since. */
+    BooleanSupplier observe() {
+        // Watch the position instead of the walsender's process id, so that a task that keeps reconnecting does not
+        // look like progress.
+        Supplier<Optional<?>> offset =
+                () -> Optional.of(connect.offsets(request.name())).filter(offsets -> !offsets.isEmpty());
+        return new TaskWait(connect, request.name(), WITH_HEARTBEAT)
+                .observe(ofSlot((address, slot) -> new ConfirmedPosition(address, slot, offset))
+                        .orElse(offset));
+    }
+
+    private boolean expectsProgress(Deployment.Plan plan) {
         WorkerSettings worker = plan.existing()
                 .flatMap(found -> found.offset().value())
                 .flatMap(stored -> stored)
                 .map(WorkerSettings::of)
                 .orElse(WorkerSettings.UNKNOWN);
         // The binlog position of an idle server does not advance.
-        this.expected = !pipeline.readsBinlog()
+        return !pipeline.readsBinlog()
                 && pipeline.sendsHeartbeats()
                 && Cadence.of(pipeline, worker).confirmationInterval().compareTo(FREQUENT_CONFIRMATION) <= 0
                 && pipeline.settings().number("heartbeat.interval.ms").orElse(0L) <= FREQUENT_HEARTBEAT_MILLIS
@@ -62,13 +73,10 @@ final class DeliveryCheck {
     }
 
     /** Waits for the position to advance. Returns no finding if it does, and an error if heartbeats should have advanced it. */
-    List<Problem> await(Consumer<String> status) {
-        // Watch the position instead of the walsender's process id, so that a task that keeps reconnecting does not
-        // look like progress.
-        Supplier<Optional<?>> offset =
-                () -> Optional.of(connect.offsets(request.name())).filter(offsets -> !offsets.isEmpty());
-        Supplier<Optional<?>> position = ofSlot((address, slot) -> new ConfirmedPosition(address, slot, offset))
-                .orElse(offset);
+    List<Problem> await(Deployment.Plan plan, Supplier<BooleanSupplier> observation, Consumer<String> status) {
+        boolean expected = expectsProgress(plan);
+        boolean newTask = !plan.changes().isEmpty()
+                || plan.existing().filter(found -> found.reported().isRunning()).isEmpty();
         Duration limit = expected ? WITH_HEARTBEAT : WITHOUT_HEARTBEAT;
         String connector = "connector " + request.name();
         status.accept("  waiting up to " + limit.toSeconds() + " s for " + connector + " to advance");
@@ -76,7 +84,8 @@ final class DeliveryCheck {
         Supplier<Optional<?>> connection = ofSlot(
                         (address, slot) -> TaskWait.ofSlot(address, slot, ReplicationSlot::activePid))
                 .orElse(() -> Optional.of("not observed"));
-        if (wait.untilProgress(position) && (!newTask || wait.untilSteady(connection))) {
+        wait.untilRunning();
+        if (wait.untilProgress(observation.get()) && (!newTask || wait.untilSteady(connection))) {
             return List.of();
         }
         String problem = connector + " is RUNNING, but its position has not advanced in " + limit.toSeconds() + " s";

@@ -35,6 +35,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
+import java.util.function.BooleanSupplier;
 import java.util.function.Consumer;
 import java.util.function.Supplier;
 
@@ -237,10 +238,15 @@ public record Deployment(ConnectClient connect, ConnectReader connectReader, Dep
         return ofOffset(() -> existing().map(this::reader));
     }
 
-    /** Waits for progress; returns no finding if it was observed. */
-    public List<Problem> awaitProgress(Plan plan, Consumer<String> status) {
+    /** Notes the position of the running task, for {@link #awaitProgress}. */
+    public BooleanSupplier observe() {
+        return new DeliveryCheck(connect, request).observe();
+    }
+
+    /** Waits for progress since an observation, which it asks for once the task runs. Returns no finding if there was progress. */
+    public List<Problem> awaitProgress(Plan plan, Supplier<BooleanSupplier> observation, Consumer<String> status) {
         try {
-            return request.applyAccepted(new DeliveryCheck(connect, request, plan).await(status));
+            return request.applyAccepted(new DeliveryCheck(connect, request).await(plan, observation, status));
         } catch (OperationException | ConnectRestException e) {
             throw new OperationException(explain(e), e);
         }

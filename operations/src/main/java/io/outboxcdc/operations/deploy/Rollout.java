@@ -97,7 +97,7 @@ public record Rollout(
         if (!unchanged) {
             refuseIfBlocked(request, deployment.apply(plan));
         }
-        List<Problem> unseen = deployment.awaitProgress(plan, listener::progress);
+        List<Problem> unseen = deployment.awaitProgress(plan, deployment::observe, listener::progress);
         if (unseen.stream().anyMatch(Problem::blocksDeployment)) {
             throw new OperationException(unseen.get(0).toString());
         }

@@ -42,8 +42,12 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CompletionException;
+import java.util.function.BooleanSupplier;
 import java.util.function.Consumer;
 import java.util.function.Predicate;
+import java.util.function.Supplier;
 import java.util.stream.Stream;
 
 /** The checks of one connector. They block the calling thread. */
@@ -64,6 +68,8 @@ record DoctorChecks(DeploymentRequest request, CheckSession session) {
                 new ConnectReader(cluster.watching(Set.of(request.name())), REQUEST_TIMEOUT),
                 request);
         List<Problem> findings = new ArrayList<>(state(connector).stream().toList());
+        Supplier<BooleanSupplier> observation =
+                awaitProgress && findings.isEmpty() ? observeNow(deployment) : deployment::observe;
         try {
             Deployment.Plan plan = deployment.plan(session);
             findings.addAll(plan.problems());
@@ -72,7 +78,7 @@ record DoctorChecks(DeploymentRequest request, CheckSession session) {
             if (!plan.complete()) {
                 findings.addAll(withoutWorker());
             } else if (awaitProgress && findings.stream().noneMatch(Problem::blocksDeployment)) {
-                findings.addAll(deployment.awaitProgress(plan, status));
+                findings.addAll(deployment.awaitProgress(plan, observation, status));
             }
         } catch (OperationException | ConnectRestException e) {
             // Connect cannot read offsets while Kafka is down, and the other checks may show that cause.
@@ -87,6 +93,19 @@ record DoctorChecks(DeploymentRequest request, CheckSession session) {
             findings.addAll(withoutWorker());
         }
         return findings.stream().distinct().toList();
+    }
+
+    /** Lets the task advance during the checks. If the observation fails, it is repeated after them, as they may report the cause. */
+    private static Supplier<BooleanSupplier> observeNow(Deployment deployment) {
+        CompletableFuture<BooleanSupplier> early = CompletableFuture.supplyAsync(
+                deployment::observe, Thread.ofPlatform().daemon()::start);
+        return () -> {
+            try {
+                return early.join();
+            } catch (CompletionException _) {
+                return deployment.observe();
+            }
+        };
     }
 
     /** The reduced check. It compares the settings with the request's database and Kafka, and expects an active slot. */

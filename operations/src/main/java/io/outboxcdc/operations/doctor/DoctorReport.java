@@ -58,9 +58,10 @@ public record DoctorReport(Pipeline pipeline, List<Problem> findings) {
             boolean awaitProgress,
             Consumer<String> status)
             throws InterruptedException {
-        // Read Kafka and Connect concurrently, so that their timeouts do not add up.
-        CompletableFuture<Optional<Problem>> probe =
-                CompletableFuture.supplyAsync(() -> kafkaOutage(request), Thread::startVirtualThread);
+        // Read Kafka and Connect concurrently, so that their timeouts do not add up. Network I/O on a virtual
+        // thread would start a poller, for which an exiting JVM waits 300 ms.
+        CompletableFuture<Optional<Problem>> probe = CompletableFuture.supplyAsync(
+                () -> kafkaOutage(request), Thread.ofPlatform().daemon()::start);
         Reading<Map<String, ConnectorFacts>> listing = new ConnectReader(cluster, timeout).read();
         Optional<Problem> kafkaOutage = probe.join();
         DeploymentRequest reachable = kafkaOutage.isPresent() ? request.withoutKafka() : request;

@@ -11,6 +11,7 @@ import java.sql.Connection;
 import java.sql.SQLException;
 import java.time.Duration;
 import java.util.Optional;
+import java.util.function.BooleanSupplier;
 import java.util.function.Consumer;
 import java.util.function.Function;
 import java.util.function.Supplier;
@@ -60,11 +61,14 @@ public record TaskWait(ConnectClient connect, String name, Duration limit, Consu
                 limit);
     }
 
-    /** Returns whether the running task advances the position in time. Fails if the task fails. */
-    public boolean untilProgress(Supplier<Optional<?>> position) {
-        untilRunning();
-        TaskProgress progress = new TaskProgress(position, this::storedOffset);
-        return Poll.until(() -> isRunning() && progress.hasAdvanced(), limit);
+    /** Notes the position of the running task. The result tells whether the task has advanced it since. */
+    public BooleanSupplier observe(Supplier<Optional<?>> position) {
+        return new TaskProgress(position, this::storedOffset)::hasAdvanced;
+    }
+
+    /** Returns whether the running task advances in time. Fails if the task fails. */
+    public boolean untilProgress(BooleanSupplier hasAdvanced) {
+        return Poll.until(() -> isRunning() && hasAdvanced.getAsBoolean(), limit);
     }
 
     /**
