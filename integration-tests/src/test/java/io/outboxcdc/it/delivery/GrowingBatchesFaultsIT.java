@@ -3,6 +3,7 @@ package io.outboxcdc.it.delivery;
 import io.outboxcdc.it.faults.WorkerInstallation;
 import io.outboxcdc.it.fixture.ConnectCalls;
 import io.outboxcdc.it.fixture.ConnectorVariant;
+import io.outboxcdc.it.fixture.FailedTask;
 import io.outboxcdc.it.fixture.Releases;
 import io.outboxcdc.it.fixture.RequiresProgram;
 import io.outboxcdc.it.fixture.SequencedEvents;
@@ -12,6 +13,7 @@ import io.outboxcdc.it.fixture.StoredBatches;
 import io.outboxcdc.it.fixture.TestKafka;
 import io.outboxcdc.it.fixture.TestStacks;
 import io.outboxcdc.it.fixture.Topics;
+import io.outboxcdc.it.fixture.WorkerMetrics;
 import io.outboxcdc.pipeline.connect.ReportedState;
 import io.outboxcdc.stack.DelayingProxy;
 import io.outboxcdc.stack.LocalStack;
@@ -20,7 +22,10 @@ import io.outboxcdc.stack.StackOptions;
 import io.outboxcdc.stack.StackSize;
 import org.apache.kafka.clients.admin.Admin;
 import org.apache.kafka.clients.admin.NewPartitionReassignment;
+import org.apache.kafka.clients.admin.NewPartitions;
 import org.apache.kafka.clients.admin.NewTopic;
+import org.apache.kafka.clients.admin.OffsetSpec;
+import org.apache.kafka.clients.consumer.ConsumerRecord;
 import org.apache.kafka.common.ElectionType;
 import org.apache.kafka.common.Node;
 import org.apache.kafka.common.TopicPartition;
@@ -51,14 +56,19 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.nio.file.StandardOpenOption;
 import java.time.Duration;
+import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.Set;
+import java.util.concurrent.ExecutionException;
 
 import static io.outboxcdc.it.fixture.TestStacks.SOON;
 import static io.outboxcdc.stack.OutboxPipeline.CONNECTOR;
+import static java.nio.charset.StandardCharsets.UTF_8;
+import static org.apache.kafka.clients.producer.internals.BuiltInPartitioner.partitionForKey;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
@@ -155,6 +165,7 @@ class GrowingBatchesFaultsIT {
         try (SequencedEvents events = backlog(Map.of(), BACKLOG)) {
             deploy(Map.of());
             awaitBatchAbove(LIMIT);
+            awaitSharedBacklog(events);
 
             PROXY.setRoundTrip(Duration.ofMillis(300));
             await().atMost(SOON).until(() -> {
@@ -175,6 +186,67 @@ class GrowingBatchesFaultsIT {
     }
 
     @Test
+    void aRefusedWriteStopsEveryProducer() throws Exception {
+        try (SequencedEvents events = backlog(Map.of(), BACKLOG);
+                Admin admin = kafka.admin();
+                WorkerMetrics metrics = WorkerMetrics.of(stack.connectProcess())) {
+            deploy(Map.of());
+            awaitSharedBacklog(events);
+            // The distance keeps records waiting in the producers, where they outlast the denial.
+            PROXY.setRoundTrip(Duration.ofSeconds(1));
+            events.write(BACKLOG);
+
+            deny(AclOperation.WRITE);
+            await().atMost(SOON).until(() -> {
+                events.write(100);
+                return log().contains("TopicAuthorizationException");
+            });
+            admin.deleteAcls(List.of(AclBindingFilter.ANY)).all().get();
+            PROXY.setRoundTrip(Duration.ofMillis(30));
+
+            assertThat(FailedTask.awaitCause(stack.connect(), CONNECTOR)).contains("TopicAuthorizationException");
+            await().atMost(SOON).until(() -> metrics.sendingProducers(CONNECTOR) == 0);
+            stack.connect().restart(CONNECTOR, false);
+            events.awaitAll();
+        }
+    }
+
+    /** Keys move, so only each partition has an order. Two producers on one partition would also look like a loss. */
+    @Test
+    void partitionsAreAddedDuringADrain() throws Exception {
+        try (SequencedEvents events = backlog(Map.of(), BACKLOG);
+                Admin admin = kafka.admin();
+                Topics topics = new Topics(stack.bootstrapServers())) {
+            deploy(Map.of("producer.override.metadata.max.age.ms", "1000"));
+            awaitSharedBacklog(events);
+
+            admin.createPartitions(Map.of(TOPIC, NewPartitions.increaseTo(5)))
+                    .all()
+                    .get();
+            Map<TopicPartition, OffsetSpec> added = Map.of(new TopicPartition(TOPIC, 4), OffsetSpec.latest());
+            await().atMost(SOON)
+                    .ignoreExceptionsInstanceOf(ExecutionException.class)
+                    .until(() -> {
+                        events.write(2_000);
+                        return admin.listOffsets(added).all().get().values().stream()
+                                .allMatch(end -> end.offset() > 0);
+                    });
+
+            await().atMost(SOON).until(() -> Set.copyOf(topics.idsOf(TOPIC)).size() == events.written());
+            Map<Integer, List<Integer>> numbers = new HashMap<>();
+            for (ConsumerRecord<byte[], byte[]> record : topics.records(TOPIC)) {
+                assertThat(record.partition()).isIn(partitionForKey(record.key(), 3), partitionForKey(record.key(), 5));
+                String payload = new String(record.value(), UTF_8);
+                numbers.computeIfAbsent(record.partition(), _ -> new ArrayList<>())
+                        .add(Integer.parseInt(payload, 1, payload.indexOf(' '), 10));
+            }
+            assertThat(numbers.values())
+                    .allSatisfy(partition -> assertThat(partition).isSorted());
+            assertUndisturbed();
+        }
+    }
+
+    @Test
     void batchesGrowWithinAKnownLimit() throws Exception {
         drain(LIMITED, Map.of());
 
@@ -183,14 +255,7 @@ class GrowingBatchesFaultsIT {
 
     @Test
     void batchesDoNotGrowIfTheLimitIsHidden() throws Exception {
-        ResourcePattern topic = new ResourcePattern(ResourceType.TOPIC, TOPIC, PatternType.LITERAL);
-        try (Admin admin = kafka.admin()) {
-            // A topic's first ACL denies everything else.
-            List<AclBinding> acls = List.of(
-                    new AclBinding(topic, everyone(AclOperation.ALL, AclPermissionType.ALLOW)),
-                    new AclBinding(topic, everyone(AclOperation.DESCRIBE_CONFIGS, AclPermissionType.DENY)));
-            admin.createAcls(acls).all().get();
-        }
+        deny(AclOperation.DESCRIBE_CONFIGS);
 
         drain(LIMITED, Map.of());
 
@@ -222,6 +287,7 @@ class GrowingBatchesFaultsIT {
             PROXY.setRoundTrip(Duration.ofMillis(200));
             deploy(Map.of());
             awaitBatchAbove(LIMIT);
+            awaitSharedBacklog(events);
 
             kafka.configure(TOPIC, "max.message.bytes", String.valueOf(LIMIT));
             await().atMost(SOON).until(() -> log().contains(SPLIT));
@@ -269,6 +335,17 @@ class GrowingBatchesFaultsIT {
         });
     }
 
+    /** Keeps up the backlog until each partition has a producer of its own. Exactly-once has only one. */
+    private void awaitSharedBacklog(SequencedEvents events) throws Exception {
+        try (WorkerMetrics metrics = WorkerMetrics.of(stack.connectProcess())) {
+            await().atMost(SOON).until(() -> {
+                events.write(3_000);
+                int producers = metrics.sendingProducers(CONNECTOR);
+                return exactlyOnce.equals("enabled") ? producers == 1 : producers >= 3;
+            });
+        }
+    }
+
     private void assertUndisturbed() throws IOException {
         stack.connect().status(CONNECTOR).orElseThrow().throwIfFailed();
         assertThat(log()).doesNotContain("Cannot grow batches", "Cannot enlarge the send buffer");
@@ -293,6 +370,17 @@ class GrowingBatchesFaultsIT {
             admin.electLeaders(ElectionType.PREFERRED, moves.keySet())
                     .partitions()
                     .get();
+        }
+    }
+
+    private static void deny(AclOperation operation) throws Exception {
+        ResourcePattern topic = new ResourcePattern(ResourceType.TOPIC, TOPIC, PatternType.LITERAL);
+        try (Admin admin = kafka.admin()) {
+            // A topic's first ACL denies everything else.
+            List<AclBinding> acls = List.of(
+                    new AclBinding(topic, everyone(AclOperation.ALL, AclPermissionType.ALLOW)),
+                    new AclBinding(topic, everyone(operation, AclPermissionType.DENY)));
+            admin.createAcls(acls).all().get();
         }
     }
 

@@ -1,14 +1,17 @@
 package io.outboxcdc.router.internal.kafka;
 
 import io.outboxcdc.router.internal.smt.topic.TopicCatalog;
+import io.outboxcdc.router.internal.upstream.ConnectField;
 import org.apache.kafka.clients.producer.Callback;
 import org.apache.kafka.clients.producer.Producer;
 import org.apache.kafka.clients.producer.ProducerRecord;
 import org.apache.kafka.clients.producer.RecordMetadata;
 import org.apache.kafka.common.header.Header;
 import org.jspecify.annotations.Nullable;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
 
-import java.util.Optional;
+import java.util.List;
 import java.util.concurrent.Future;
 
 /**
@@ -25,6 +28,8 @@ public final class BatchingSender {
     /** What a producer needs whose batches grow. */
     private record Sizing(BatchSizeField field, LinkSpeed link) {}
 
+    private static final Logger LOG = LoggerFactory.getLogger(BatchingSender.class);
+
     private final Producer<byte[], byte[]> producer;
     private final SendWindow window;
     private final BatchGrowth growth;
@@ -34,10 +39,57 @@ public final class BatchingSender {
     public BatchingSender(Producer<byte[], byte[]> producer, SendWindow window, TopicCatalog catalog, boolean grows) {
         this.producer = producer;
         this.window = window;
-        Optional<BatchSizeField> field = grows ? BatchSizeField.of(producer) : Optional.empty();
-        sizing = field.map(found -> new Sizing(found, LinkSpeed.of(producer, found.producerConfig())))
-                .orElse(null);
+        sizing = grows ? sizingOf(producer) : null;
         growth = new BatchGrowth(catalog, sizing == null ? 0 : sizing.link.maxRequestBytes());
+    }
+
+    /** For another producer of the same task. The senders share the window and the partitions' backlogs. */
+    public BatchingSender(Producer<byte[], byte[]> producer, BatchingSender first) {
+        this.producer = producer;
+        window = first.window;
+        growth = first.growth;
+        sizing = sizingOf(producer);
+    }
+
+    private static @Nullable Sizing sizingOf(Producer<?, ?> producer) {
+        return BatchSizeField.of(producer)
+                .map(field -> new Sizing(field, LinkSpeed.of(producer, field.producerConfig())))
+                .orElse(null);
+    }
+
+    public Producer<byte[], byte[]> producer() {
+        return producer;
+    }
+
+    public boolean grows() {
+        return sizing != null;
+    }
+
+    /** Whether Kafka has answered every record of the senders that share the window. */
+    public boolean isIdle() {
+        return window.isEmpty();
+    }
+
+    /** Whether batches that have grown would still arrive in time if this many producers shared the link. */
+    public boolean linkCarries(int producers) {
+        return sizing == null || sizing.link.carries(producers);
+    }
+
+    /**
+     * Fetches the metadata of several topics in the producer's next request, where the first send to each would take two round
+     * trips. Name only topics that are about to be written, because a broker can create those that a producer asks for.
+     */
+    public void requestMetadata(List<String> topics) {
+        try {
+            Object metadata = ConnectField.PRODUCER_METADATA.of(producer);
+            for (String topic : topics) {
+                metadata.getClass()
+                        .getMethod("add", String.class, long.class)
+                        .invoke(metadata, topic, System.currentTimeMillis());
+            }
+        } catch (ReflectiveOperationException | RuntimeException e) {
+            LOG.debug("Cannot request the metadata of several topics at once: {}", e.toString());
+        }
     }
 
     /** Call it for each record whose batch may grow, on the catalog's thread. It can wait for Kafka. */

@@ -66,6 +66,11 @@ final class LinkSpeed {
         return Math.min(wantedBytes, largestBatch(partitions));
     }
 
+    /** Whether this many full requests at once would arrive in time. */
+    boolean carries(int requests) {
+        return requestBytes >= (long) requests * maxRequestBytes;
+    }
+
     private void read() {
         // The cast turns NaN into zero.
         requestBytes = (long) (bytesPerMilli.getAsDouble() * allowedMillis);

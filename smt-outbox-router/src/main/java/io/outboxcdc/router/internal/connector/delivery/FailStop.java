@@ -6,22 +6,27 @@ import org.apache.kafka.connect.errors.ConnectException;
 import org.jspecify.annotations.Nullable;
 
 import java.time.Duration;
+import java.util.List;
+import java.util.Set;
+import java.util.concurrent.ConcurrentHashMap;
+import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.concurrent.atomic.AtomicReference;
 
 /**
- * Stops a task's producer for good, and remembers why. Kafka's producer sends a partition's next batch after one has failed, and
+ * Stops a task's producers for good, and remembers why. Kafka's producer sends a partition's next batch after one has failed, and
  * Connect flushes the producer of a failed task. Later events would therefore overtake the failed ones. Thread-safe.
  */
 final class FailStop {
 
-    private final Producer<?, ?> producer;
+    private final List<Producer<?, ?>> producers = new CopyOnWriteArrayList<>();
+    private final Set<Producer<?, ?>> closed = ConcurrentHashMap.newKeySet();
     private final boolean atFailedWrite;
     private final AtomicReference<@Nullable ConnectException> cause = new AtomicReference<>();
-    private final AtomicBoolean closed = new AtomicBoolean();
+    private final AtomicBoolean closingAll = new AtomicBoolean();
 
     private FailStop(Producer<?, ?> producer, boolean atFailedWrite) {
-        this.producer = producer;
+        producers.add(producer);
         this.atFailedWrite = atFailedWrite;
     }
 
@@ -35,10 +40,14 @@ final class FailStop {
         return new FailStop(producer, false);
     }
 
+    void include(Producer<?, ?> producer) {
+        producers.add(producer);
+    }
+
     /** Discards all unsent records. Closing the producer also ends a blocked send or commit. */
     void stop(ConnectException reason) {
         cause.compareAndSet(null, reason);
-        close();
+        closeAll();
     }
 
     /** Call it before each send, and when a call fails, so that the cause replaces the error of a closed producer. */
@@ -49,11 +58,11 @@ final class FailStop {
         }
     }
 
-    /** Returns the callback for a record that this thread is about to send. */
-    Callback watch(Callback connect) {
+    /** Returns the callback for a record that this thread is about to send through this producer. */
+    Callback watch(Producer<?, ?> producer, Callback connect) {
         Thread caller = Thread.currentThread();
         return (metadata, error) -> {
-            if (error == null || onFailure(error, caller)) {
+            if (error == null || onFailure(producer, error, caller)) {
                 connect.onCompletion(metadata, error);
             }
         };
@@ -63,7 +72,7 @@ final class FailStop {
      * Returns whether to tell Connect. It does not learn of the records that a stop discards: it would log each, and with
      * {@code errors.tolerance=all} skip them.
      */
-    private boolean onFailure(Exception error, Thread caller) {
+    private boolean onFailure(Producer<?, ?> producer, Exception error, Thread caller) {
         if (!atFailedWrite) {
             return cause.get() == null;
         }
@@ -71,15 +80,25 @@ final class FailStop {
         // On the producer's I/O thread, closing prevents the next request. On the caller's, the send itself has
         // failed, so every record in the producer is an earlier one and may still be delivered.
         if (!Thread.currentThread().equals(caller)) {
-            close();
+            close(producer);
+            closeAll();
         }
         // The record that made Kafka reject a batch need not be its first.
         return first || error instanceof DeliveryException;
     }
 
-    private void close() {
-        if (closed.compareAndSet(false, true)) {
+    /** Only one thread does this. Closing waits for the producer's I/O thread, so two of those could wait for each other. */
+    private void closeAll() {
+        if (closingAll.compareAndSet(false, true)) {
+            producers.forEach(this::close);
+        }
+    }
+
+    /** A failed producer cannot rely on another thread that is about to close it, so only a completed close counts. */
+    private void close(Producer<?, ?> producer) {
+        if (!closed.contains(producer)) {
             producer.close(Duration.ZERO);
+            closed.add(producer);
         }
     }
 }

@@ -2,20 +2,15 @@ package io.outboxcdc.router.internal.connector.delivery;
 
 import io.outboxcdc.router.internal.connector.acks.LossDetector;
 import io.outboxcdc.router.internal.kafka.BatchingSender;
-import io.outboxcdc.router.internal.upstream.ConnectField;
 import org.apache.kafka.clients.producer.Callback;
 import org.apache.kafka.clients.producer.Producer;
 import org.apache.kafka.clients.producer.ProducerRecord;
 import org.apache.kafka.clients.producer.RecordMetadata;
 import org.jspecify.annotations.Nullable;
-import org.slf4j.Logger;
-import org.slf4j.LoggerFactory;
 
 import java.lang.reflect.InvocationTargetException;
 import java.lang.reflect.Method;
 import java.lang.reflect.Proxy;
-import java.time.Duration;
-import java.util.List;
 import java.util.Optional;
 import java.util.Set;
 import java.util.concurrent.Future;
@@ -26,7 +21,7 @@ import java.util.concurrent.atomic.AtomicLong;
  * records, counts pending writes for the stall detector, and explains Kafka's errors.
  *
  * <p>A record goes from {@link #send} to {@link GroupedSends}, which may collect
- * records to order them by partition. When they are <em>released</em>, {@link #dispatch} hands them to the {@link BatchingSender}.
+ * records to order them by partition. When they are <em>released</em>, {@link #dispatch} hands them to the {@link ProducerPool}.
  *
  * <p>Connect sends and commits on the task's thread, and callbacks run on the producer's I/O thread. The watchdog's threads call
  * {@link #fail} and {@link #releaseIfIdle}, and any thread may call the getters.
@@ -52,12 +47,11 @@ final class GuardedProducer {
             "hashCode",
             "toString");
 
-    private static final Logger LOG = LoggerFactory.getLogger(GuardedProducer.class);
-
     private final Producer<byte[], byte[]> producer;
     private final BatchingSender sender;
     private final FailStop failStop;
     private final PendingWrites pending = new PendingWrites();
+    private final ProducerPool pool;
     private final BatchLimit batchLimit;
     private final BrokerTurns turns = new BrokerTurns();
     private final GroupedSends grouped;
@@ -83,11 +77,12 @@ final class GuardedProducer {
         this.batchLimit = batchLimit;
         this.offsetsTopic = offsetsTopic;
         this.losses = losses;
+        pool = new ProducerPool(sender, failStop, pending, System::nanoTime);
         boolean transactional = offsetsTopic.isPresent();
         errors = new SendErrors(producer, transactional);
         acks = transactional ? losses.map(detector -> new TransactionAcks(detector, grouping)) : Optional.empty();
         Optional<SendRounds> rounds = transactional ? Optional.of(new SendRounds(producer, pending)) : Optional.empty();
-        grouped = new GroupedSends(grouping, turns, rounds, this::requestMetadata, this::dispatch);
+        grouped = new GroupedSends(grouping, turns, rounds, pool::requestMetadata, this::dispatch);
     }
 
     /** A dynamic proxy, because the methods of {@link Producer} differ between Kafka versions. */
@@ -125,8 +120,8 @@ final class GuardedProducer {
         return pending;
     }
 
-    Duration longestThrottle() {
-        return errors.longestThrottle();
+    ProducerPool pool() {
+        return pool;
     }
 
     BrokerTurns turns() {
@@ -158,6 +153,9 @@ final class GuardedProducer {
         if (name.equals("send") || name.equals("flush") || name.equals("abortTransaction")) {
             grouped.release();
         }
+        if (name.equals("flush")) {
+            pool.flushExtras();
+        }
         boolean mayCommit = offsetsTopic.isPresent() && !NEVER_COMMIT.contains(name);
         return mayCommit ? commit(method, arguments) : forward(method, arguments);
     }
@@ -180,7 +178,7 @@ final class GuardedProducer {
         }
         if (batchLimit.startsNewBatch(record)) {
             grouped.release();
-            producer.flush();
+            pool.flush();
         }
         sender.prepare(record.topic());
         Future<RecordMetadata> result = grouped.send(record, callback);
@@ -192,33 +190,18 @@ final class GuardedProducer {
         return record.topic().equals(offsetsTopic.orElse(null));
     }
 
-    /**
-     * Fetches the metadata of several topics in the producer's next request, where the first send to each would take two round
-     * trips. Name only topics that are about to be written, because a broker can create those that a producer asks for.
-     */
-    private void requestMetadata(List<String> topics) {
-        try {
-            Object metadata = ConnectField.PRODUCER_METADATA.of(producer);
-            for (String topic : topics) {
-                metadata.getClass()
-                        .getMethod("add", String.class, long.class)
-                        .invoke(metadata, topic, System.currentTimeMillis());
-            }
-        } catch (ReflectiveOperationException | RuntimeException e) {
-            LOG.debug("Cannot request the metadata of several topics at once: {}", e.toString());
-        }
-    }
-
     /** Calls never overlap: {@link GroupedSends} locks, and offsets come only with transactions, where no timer releases. */
     private Future<RecordMetadata> dispatch(ProducerRecord<byte[], byte[]> record, Callback callback) {
-        failStop.throwIfStopped();
-        Callback watched = failStop.watch(callback);
         PendingWrites.Counter write = pending.start(record.topic());
         // Offset records are not tracked, because the next start detects a lost offset anyway.
         LossDetector detector = isOffset(record) ? null : losses.orElse(null);
         long sequence = sends.incrementAndGet();
         try {
-            return sender.send(record, (metadata, error) -> {
+            ProducerPool.Route route = pool.route(record);
+            // This comes after the pool, which may have waited for a write that has failed.
+            failStop.throwIfStopped();
+            Callback watched = failStop.watch(route.sender().producer(), callback);
+            return route.sender().send(route.record(), (metadata, error) -> {
                 write.finish();
                 if (detector != null && error == null) {
                     detector.acknowledged(sequence, metadata);

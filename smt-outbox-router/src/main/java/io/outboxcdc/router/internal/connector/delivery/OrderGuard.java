@@ -80,7 +80,7 @@ public final class OrderGuard implements InvocationHandler {
     public @Nullable Object invoke(Object proxy, Method method, Object[] arguments) throws Throwable {
         if (method.getName().equals("send") && arguments.length == 2) {
             failStop.throwIfStopped();
-            arguments[1] = failStop.watch((Callback) arguments[1]);
+            arguments[1] = failStop.watch(producer, (Callback) arguments[1]);
         }
         try {
             return method.invoke(producer, arguments);

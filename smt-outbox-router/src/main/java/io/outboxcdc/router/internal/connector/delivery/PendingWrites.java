@@ -1,5 +1,6 @@
 package io.outboxcdc.router.internal.connector.delivery;
 
+import java.util.List;
 import java.util.Map;
 import java.util.Set;
 import java.util.TreeSet;
@@ -51,6 +52,14 @@ final class PendingWrites {
 
     Set<String> topics() {
         return Set.copyOf(counters.keySet());
+    }
+
+    List<String> unanswered() {
+        return counters.entrySet().stream()
+                .filter(topic -> topic.getValue().started.get()
+                        > topic.getValue().finished.get())
+                .map(Map.Entry::getKey)
+                .toList();
     }
 
     /** The topics that had a write pending at the previous call and have answered none since. */

@@ -56,6 +56,8 @@ final class ProducerWatch {
     final Optional<PromptFlush> promptFlush;
     final Optional<EarlyOffsets> earlyOffsets;
     private final ScheduledExecutorService watchdog;
+    private final ExtraProducers extras = new ExtraProducers();
+    private final boolean mayAddProducers;
 
     ProducerWatch(WorkerTaskAccess worker, ConnectorSettings settings) throws ReflectiveOperationException {
         this.settings = settings;
@@ -74,8 +76,11 @@ final class ProducerWatch {
         PartitionGrouping grouping = PartitionGrouping.of(config, settings, catalog, RUNNING::size);
         FailStop failStop =
                 worker.needsFailStop(settings) ? FailStop.atFailedWrite(original) : FailStop.onRequest(original);
-        producer = new GuardedProducer(
-                original, senderFor(original), failStop, batchLimit, grouping, offsetsTopic, losses);
+        BatchingSender sender = senderFor(original);
+        // Each producer would keep its own buffers of a chosen batch size. Otherwise the conditions are those of
+        // grouping.
+        mayAddProducers = offsetsTopic.isEmpty() && grouping.isAllowed() && sender.grows();
+        producer = new GuardedProducer(original, sender, failStop, batchLimit, grouping, offsetsTopic, losses);
         DaemonThreads threads = new DaemonThreads(name(config));
         // Without transactions, the watchdog also sends records, which can block until its second thread sees a stall.
         watchdog = Executors.newScheduledThreadPool(offsetsTopic.isPresent() ? 1 : 2, threads);
@@ -145,10 +150,13 @@ final class ProducerWatch {
             watchdog.scheduleWithFixedDelay(
                     producer::releaseIfIdle, RELEASE_MILLIS, RELEASE_MILLIS, TimeUnit.MILLISECONDS);
         }
+        if (mayAddProducers) {
+            watchdog.execute(() -> extras.openIfDistant(admin, config, producer.pool()));
+        }
         StallDetector detector = new StallDetector(
                 producer.pending(),
                 topics -> TopicHealth.read(admin, topics),
-                producer::longestThrottle,
+                producer.pool()::longestThrottle,
                 StallDetector.heartbeatTopic(settings.all()));
         long interval = StallDetector.INTERVAL.toMillis();
         watchdog.scheduleWithFixedDelay(
@@ -188,5 +196,6 @@ final class ProducerWatch {
         watchdog.shutdownNow();
         promptFlush.ifPresent(PromptFlush::close);
         admin.close(Duration.ZERO);
+        extras.close();
     }
 }

@@ -75,7 +75,7 @@ final class SendErrors {
                         || cause instanceof InvalidProducerEpochException
                         || cause instanceof InvalidTxnStateException)
                 .findFirst()
-                .filter(cause -> !longestThrottle().isZero())
+                .filter(cause -> !longestThrottle(producer).isZero())
                 .map(cause -> new DeliveryException(
                         TaskCode.TOPIC_STALLED,
                         "Kafka aborted the task's transaction ("
@@ -86,7 +86,7 @@ final class SendErrors {
     }
 
     /** The longest pause that a quota has imposed within about a minute. */
-    Duration longestThrottle() {
+    static Duration longestThrottle(Producer<?, ?> producer) {
         return Duration.ofMillis((long)
                 ProducerMetrics.reader(producer, "produce-throttle-time-max").getAsDouble());
     }

@@ -105,11 +105,12 @@ final class StallDetector {
         return newTopicChecks > 0 && newTopicChecks <= CHECKS_WHILE_NEW ? TopicHealth.OUTAGE : health;
     }
 
-    /** A broker enforces a quota by asking for a pause in its answer. After a large request, that can last minutes. */
+    /** A broker enforces a quota by asking each connection for a pause, which can last minutes. The longest counts. */
     private boolean waitsForQuota() {
         long before = answered;
         answered = pending.answered();
-        pause = answered > before ? throttle.get() : pause.minus(INTERVAL);
+        Duration announced = answered > before ? throttle.get() : Duration.ZERO;
+        pause = pause.minus(INTERVAL).compareTo(announced) > 0 ? pause.minus(INTERVAL) : announced;
         return pause.compareTo(Duration.ZERO) > 0;
     }
 

@@ -119,6 +119,19 @@ class StallDetectorTest {
     }
 
     @Test
+    void anAnswerOnAnotherConnectionDoesNotEndAPause() {
+        pending.start("order");
+        pending.start("order").finish();
+        throttle = Duration.ofMinutes(3);
+        assertThat(check(1)).isEmpty();
+        throttle = Duration.ZERO;
+        pending.start("other").finish();
+
+        assertThat(check(3 * A_MINUTE)).isEmpty();
+        assertThat(check(A_MINUTE).orElseThrow()).hasMessageStartingWith("TOPIC_STALLED:");
+    }
+
+    @Test
     void namesAnAvailableTopicThatAcknowledgesNothing() {
         pending.start("recreated");
         pending.start("idle").finish();
