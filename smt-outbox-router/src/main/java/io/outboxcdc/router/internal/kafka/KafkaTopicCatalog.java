@@ -46,7 +46,7 @@ public final class KafkaTopicCatalog implements TopicCatalog {
     private static final Duration EXISTENCE_TTL = Duration.ofSeconds(1);
 
     /** A task that has written this many topics probably writes the others with the same prefix too. */
-    private static final int TOPICS_BEFORE_PREFETCH = 3;
+    private static final int TOPICS_BEFORE_PREFETCH = 2;
 
     private static final int MAX_PREFETCHED = 200;
 

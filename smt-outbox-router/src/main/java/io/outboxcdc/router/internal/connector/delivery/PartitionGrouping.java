@@ -31,7 +31,7 @@ final class PartitionGrouping {
 
     private static final int MIN_BATCHES = 32;
     /** Up to this many topics, their separate metadata requests do not matter. */
-    private static final int FEW_TOPICS = 4;
+    private static final int FEW_TOPICS = 2;
 
     private static final long NEVER = Long.MAX_VALUE;
 

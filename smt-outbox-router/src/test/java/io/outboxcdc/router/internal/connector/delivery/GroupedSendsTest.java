@@ -152,7 +152,7 @@ class GroupedSendsTest {
         sends.release();
         sends.send(new ProducerRecord<>("f", new byte[1], new byte[1]), (metadata, error) -> {});
 
-        assertThat(calls).containsExactly("a", "b", "c", "d", "[e, f]", "e", "e", "f", "a", "f");
+        assertThat(calls).containsExactly("a", "b", "[c, d, e, f]", "c", "d", "e", "e", "f", "a", "f");
     }
 
     @Test
