@@ -157,7 +157,11 @@ final class AuditLoop {
         Optional<Set<String>> filters = AcceptedFilter.of(
                 shard,
                 sample.lastKnown(shard).map(server -> server.publications().get(shard.slot())));
-        if (filters.isPresent() && isIdle(sample, shard, pipeline, kafka)) {
+        IdleRounds.Step step = filters.isPresent() ? step(sample, shard, pipeline, kafka) : IdleRounds.Step.ROUND;
+        if (step == IdleRounds.Step.RENEW_MARK) {
+            session.use(audit::renewMark);
+        }
+        if (step != IdleRounds.Step.ROUND) {
             return true;
         }
         session.use(connection -> {
@@ -171,23 +175,23 @@ final class AuditLoop {
         return filters.isPresent();
     }
 
-    private boolean isIdle(HealthSample sample, ExpectedSlot shard, Pipeline pipeline, Supplier<TopicLog> kafka)
+    private IdleRounds.Step step(HealthSample sample, ExpectedSlot shard, Pipeline pipeline, Supplier<TopicLog> kafka)
             throws InterruptedException {
         ServerFacts server = sample.database(database.name())
                 .flatMap(status -> status.reading().value())
                 .orElse(null);
         if (server == null) {
-            return false;
+            return IdleRounds.Step.ROUND;
         }
         Optional<InsertCount> inserts =
                 Optional.ofNullable(server.outboxes().get(shard.slot())).flatMap(OutboxFacts::inserts);
         AuditFacts facts = server.audits().get(shard.slot());
         if (inserts.isEmpty() || facts == null) {
-            return false;
+            return IdleRounds.Step.ROUND;
         }
         IdleRounds.Source source =
                 new IdleRounds.Source(pipeline, server.started(), inserts.get().rows());
-        return idle.canSkip(source, facts, sample.time().minus(sample.duration()), () -> {
+        return idle.next(source, facts, sample.time().minus(sample.duration()), () -> {
             try (TopicLog topics = kafka.get()) {
                 return topics.ranges(EventTopics.of(pipeline), needed -> false);
             }

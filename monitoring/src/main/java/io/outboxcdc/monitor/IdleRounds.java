@@ -22,6 +22,14 @@ final class IdleRounds {
     /** Rounds run before the checkpoint counts as stale. They also find what the counters miss, such as an updated row. */
     private static final Duration OLDEST_CHECKPOINT = Duration.ofMinutes(3);
 
+    /** What to do in place of a round. */
+    enum Step {
+        SKIP,
+        /** The last step of a pause. A round would only store the old mark. */
+        RENEW_MARK,
+        ROUND
+    }
+
     /** What a sample says about the outboxes. */
     record Source(Pipeline pipeline, Instant serverStart, long inserts) {}
 
@@ -35,13 +43,32 @@ final class IdleRounds {
     private @Nullable Source source;
     private @Nullable Set<Range> ranges;
     private Instant changed = Instant.MAX;
+    private Step previous = Step.ROUND;
 
     IdleRounds(InstantSource clock) {
         this.clock = clock;
     }
 
     /** Call it before each round, with the latest sample's facts and its start. It asks Kafka only while the outboxes are idle. */
-    boolean canSkip(Source seen, AuditFacts audit, Instant sampled, Topics topics) throws InterruptedException {
+    Step next(Source seen, AuditFacts audit, Instant sampled, Topics topics) throws InterruptedException {
+        if (!isUnchanged(seen, topics)
+                || !isSettled(audit)
+                || !checkpoint(audit, sampled).isAfter(changed)) {
+            previous = Step.ROUND;
+        } else if (checkpoint(audit, sampled).isAfter(clock.instant().minus(OLDEST_CHECKPOINT))) {
+            previous = Step.SKIP;
+        } else {
+            previous = previous == Step.SKIP ? Step.RENEW_MARK : Step.ROUND;
+        }
+        return previous;
+    }
+
+    /** Lets the rounds run until they have stored another checkpoint. */
+    void reset() {
+        source = null;
+    }
+
+    private boolean isUnchanged(Source seen, Topics topics) throws InterruptedException {
         if (!seen.equals(source)) {
             source = seen;
             ranges = null;
@@ -58,21 +85,18 @@ final class IdleRounds {
             reset();
             return false;
         }
-        return isSettled(audit, sampled);
+        return true;
     }
 
-    /** Lets the rounds run until they have stored another checkpoint. */
-    void reset() {
-        source = null;
+    /** An open finding can end without a record, as when its event is discarded. */
+    private static boolean isSettled(AuditFacts audit) {
+        return audit.progress().isPresent()
+                && audit.obstacle().isEmpty()
+                && audit.missing().count() == 0
+                && audit.unverified().count() == 0;
     }
 
-    private boolean isSettled(AuditFacts audit, Instant sampled) {
-        // An open finding can end without a record, as when its event is discarded.
-        boolean hasFindings = audit.missing().count() > 0 || audit.unverified().count() > 0;
-        if (audit.progress().isEmpty() || !audit.obstacle().isEmpty() || hasFindings) {
-            return false;
-        }
-        Instant checkpoint = sampled.minusMillis((long) (audit.progress().get().ageSeconds() * 1000));
-        return checkpoint.isAfter(changed) && checkpoint.isAfter(clock.instant().minus(OLDEST_CHECKPOINT));
+    private static Instant checkpoint(AuditFacts audit, Instant sampled) {
+        return sampled.minusMillis((long) (audit.progress().orElseThrow().ageSeconds() * 1000));
     }
 }

@@ -5,8 +5,10 @@ import io.outboxcdc.health.metric.Metric;
 import io.outboxcdc.health.sample.HealthSample;
 import io.outboxcdc.health.sample.SlotStatus;
 import io.outboxcdc.health.sample.Sources;
+import io.outboxcdc.health.state.ServerFacts;
 import io.outboxcdc.pipeline.model.ExpectedSlot;
 import io.outboxcdc.pipeline.postgres.AdvisoryLock;
+import io.outboxcdc.pipeline.postgres.slot.SlotRegistration;
 
 import java.util.ArrayList;
 import java.util.HashMap;
@@ -51,12 +53,10 @@ final class RecoveryServices {
                     .filter(ExpectedSlot::servesOutbox)
                     .toList();
             // A standby does not show the locks of its primary.
-            if (database.reading()
+            database.reading()
                     .value()
                     .filter(server -> !server.inRecovery())
-                    .isPresent()) {
-                read(database.name(), slots);
-            }
+                    .ifPresent(server -> read(database.name(), server, slots));
             for (ExpectedSlot slot : slots) {
                 Optional.ofNullable(running.get(slot.key()))
                         .ifPresent(up -> all.add(new Measurement(
@@ -66,20 +66,30 @@ final class RecoveryServices {
         return all;
     }
 
-    private void read(String database, List<ExpectedSlot> slots) {
+    private void read(String database, ServerFacts server, List<ExpectedSlot> slots) {
         Map<String, AdvisoryLock> locks = new HashMap<>();
         slots.forEach(slot -> locks.put(slot.key(), AdvisoryLock.recoveryService(slot.slot())));
         running.keySet().removeIf(key -> key.startsWith(database + "/") && !locks.containsKey(key));
+        for (ExpectedSlot slot : slots) {
+            // The sample has looked for the service of each registered slot.
+            SlotRegistration registration = server.registered().get(slot.slot());
+            if (registration != null) {
+                locks.remove(slot.key());
+                note(slot.key(), registration.service().isPresent());
+            }
+        }
         if (locks.isEmpty()) {
             return;
         }
         sources.database(database)
                 .heldLocks(List.copyOf(locks.values()))
                 .value()
-                .ifPresent(held -> locks.forEach((key, lock) -> {
-                    if (held.contains(lock) || running.containsKey(key)) {
-                        running.put(key, held.contains(lock));
-                    }
-                }));
+                .ifPresent(held -> locks.forEach((key, lock) -> note(key, held.contains(lock))));
+    }
+
+    private void note(String slot, boolean runs) {
+        if (runs || running.containsKey(slot)) {
+            running.put(slot, runs);
+        }
     }
 }

@@ -80,7 +80,7 @@ class IdleRoundsTest {
             assertThat(Duration.between(checkpoint, now).toSeconds()).isLessThan(AuditFacts.STALE_SECONDS);
         }
 
-        assertThat(run).isBetween(20, 45);
+        assertThat(run).isBetween(15, 22);
     }
 
     /** A round stores the mark of the previous one, and takes the next. */
@@ -93,10 +93,13 @@ class IdleRoundsTest {
             AuditFacts audit =
                     new AuditFacts(Optional.of(progress), obstacle, missing, Events.NONE, AuditFacts.Unverified.NONE);
             IdleRounds.Source source = new IdleRounds.Source(Pipeline.of(Map.copyOf(connector)), serverStart, inserts);
-            if (!idle.canSkip(source, audit, now, topics)) {
+            IdleRounds.Step step = idle.next(source, audit, now, topics);
+            if (step == IdleRounds.Step.ROUND) {
                 checkpoint = mark;
-                mark = now;
                 run++;
+            }
+            if (step != IdleRounds.Step.SKIP) {
+                mark = now;
             }
         }
         return run;

@@ -93,6 +93,14 @@ public final class Audit {
         round(new AuditStore(connection, scope.findings(name)), scope, kafka);
     }
 
+    /** Moves the end of the next window to now. After a pause, the next round then stores a recent checkpoint. */
+    public void renewMark(Connection connection) throws SQLException {
+        if (pending.isPresent()) {
+            pending = Optional.of(
+                    new Pending(pending.get().history(), Mark.take(connection).tryToClose(connection)));
+        }
+    }
+
     /**
      * Runs one round for a command that then exits. It compares the rows up to the mark of the previous run, and so never waits for
      * the slots. Like other commands, it accepts every row filter.

@@ -49,7 +49,8 @@ record ServerReading(OutboxStores stores, DatabaseTarget target, Replies replies
     record Result(ServerFacts facts, ServerIdentity identity, Duration clockOffset) {}
 
     /** What one row says about the whole server. */
-    private record Resources(ServerSettings settings, SynchronousCommits commits, WalReading wal) {}
+    private record Resources(
+            ServerSettings settings, SynchronousCommits commits, WalReading wal, List<OpenWriter> writers) {}
 
     Result read(Publications source, Map<String, OutboxFacts> outboxes, Optional<Reading<RelayFacts>> relay)
             throws SQLException {
@@ -66,7 +67,6 @@ record ServerReading(OutboxStores stores, DatabaseTarget target, Replies replies
         List<SlotFacts> rows = slots(horizons);
         replies.retain(rows.stream().map(SlotFacts::name).collect(Collectors.toSet()));
 
-        List<OpenWriter> writers = writers();
         Resources resources = resources();
         Map<String, PublicationFacts> publications = source.read(stores, resources.settings(), rows);
         Map<String, AuditFacts> audits = audits(source);
@@ -92,7 +92,7 @@ record ServerReading(OutboxStores stores, DatabaseTarget target, Replies replies
                             .collect(Collectors.toMap(
                                     SlotFacts::name, slot -> slot, (first, last) -> last, TreeMap::new)),
                     resources.wal().holders(rows, head),
-                    writers,
+                    resources.writers(),
                     standbys(row.getString("standby_slots"), rows),
                     List.of(),
                     publications,
@@ -114,11 +114,15 @@ record ServerReading(OutboxStores stores, DatabaseTarget target, Replies replies
     }
 
     private Resources resources() throws SQLException {
-        String query = "SELECT * FROM (%s) AS settings, (%s) AS commits, (%s) AS wal"
-                .formatted(ServerSettings.SQL, SlotHarms.COMMITS, WalReading.sql(capabilities));
+        String query = "SELECT *, %s AS has_writers FROM (%s) AS settings, (%s) AS commits, (%s) AS wal"
+                .formatted(ServerSql.HAS_WRITERS, ServerSettings.SQL, SlotHarms.COMMITS, WalReading.sql(capabilities));
         RowMapper<Resources> resources = row -> {
             ServerSettings settings = ServerSettings.of(row);
-            return new Resources(settings, SlotHarms.commits(row, connection()), WalReading.of(row, target, settings));
+            return new Resources(
+                    settings,
+                    SlotHarms.commits(row, connection()),
+                    WalReading.of(row, target, settings),
+                    row.getBoolean("has_writers") ? writers() : List.of());
         };
         return Sql.list(connection(), query, resources).getFirst();
     }

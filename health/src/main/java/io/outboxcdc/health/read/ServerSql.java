@@ -52,6 +52,10 @@ final class ServerSql {
             WHERE s.slot_name = ? AND a.pid = ? AND a.backend_type = 'walsender' AND a.wait_event = 'ClientWrite' AND
             """ + CHECKPOINT_BLOCKED;
 
+    /** Whether {@link #WRITERS} has any row. */
+    static final String HAS_WRITERS =
+            "EXISTS (SELECT FROM pg_stat_activity WHERE backend_xid IS NOT NULL) OR EXISTS (SELECT FROM pg_prepared_xacts)";
+
     /** Reads only known keywords of a statement, because its text can contain personal data and secrets. */
     static final String WRITERS = """
             SELECT false AS prepared, pid::text AS id, backend_xid::text AS xid, age(backend_xid) AS xid_age,

@@ -12,6 +12,9 @@ import io.outboxcdc.sql.internal.task.Jdbc.RowMapper;
 import java.sql.Connection;
 import java.sql.ResultSet;
 import java.sql.SQLException;
+import java.util.ArrayList;
+import java.util.HashMap;
+import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
@@ -132,16 +135,27 @@ public final class CatalogReader {
                 .filter(tree -> tree.getValue().stream().anyMatch(selection::isCandidate))
                 .mapToLong(Map.Entry::getKey)
                 .toArray();
-        Map<Long, List<Column>> columns = byTable(CatalogSql.COLUMNS, CatalogReader::column, publication, oids);
-        RowMapper<CatalogTable> table = row -> new CatalogTable(
-                trees.getOrDefault(row.getLong("oid"), List.of()),
-                columns.getOrDefault(row.getLong("oid"), List.of()),
-                Optional.ofNullable(row.getString("row_filter")),
-                row.getBoolean("of_relay"),
-                row.getBoolean("has_identity"),
-                Sql.array(row, "grantees"),
-                row.getBoolean("has_registry"));
-        return selection.outboxes(Sql.list(connection, with + CatalogSql.TABLES, table, publication, oids));
+        Map<Long, List<Column>> columns = new HashMap<>();
+        Map<Long, CatalogTable> tables = new LinkedHashMap<>();
+        Sql.RowHandler add = row -> {
+            long oid = row.getLong("oid");
+            List<Column> own = columns.computeIfAbsent(oid, _ -> new ArrayList<>());
+            if (row.getString("attname") != null) {
+                own.add(column(row));
+            }
+            tables.put(
+                    oid,
+                    new CatalogTable(
+                            trees.getOrDefault(oid, List.of()),
+                            List.copyOf(own),
+                            Optional.ofNullable(row.getString("row_filter")),
+                            row.getBoolean("of_relay"),
+                            row.getBoolean("has_identity"),
+                            Sql.array(row, "grantees"),
+                            row.getBoolean("has_registry")));
+        };
+        Sql.forEach(connection, with + CatalogSql.TABLES_WITH_COLUMNS, add, publication, oids, oids);
+        return selection.outboxes(List.copyOf(tables.values()));
     }
 
     private <T> Map<Long, List<T>> byTable(String sql, RowMapper<T> mapper, Object... parameters) throws SQLException {

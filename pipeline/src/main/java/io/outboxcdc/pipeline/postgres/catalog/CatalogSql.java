@@ -82,8 +82,8 @@ final class CatalogSql {
      * publications share the table, or a published schema overrides it. The relay is the publisher if {@code published_at} has no
      * default and the relay's shard table exists; without that table, the column belongs to the application.
      */
-    static final String TABLES = """
-            SELECT c.oid,
+    private static final String TABLES = """
+            SELECT c.oid, c.relnamespace, c.relname,
                 CASE WHEN m.prqual IS NULL OR c.relnamespace IN (SELECT pnnspid FROM schemas) OR EXISTS (
                         SELECT FROM members o WHERE o.prrelid = c.oid AND o.prpubid <> m.prpubid AND o.prqual IS NOT NULL) THEN NULL
                     WHEN EXISTS (SELECT FROM pg_locks WHERE relation = c.oid AND mode = 'AccessExclusiveLock')
@@ -100,7 +100,7 @@ final class CatalogSql {
                         SELECT FROM pg_auth_members WHERE member = grantee AND pg_get_userbyid(roleid) ~ 'outbox_writer$'
                             AND has_table_privilege(roleid, c.oid, 'INSERT')) ORDER BY 1) AS grantees
             FROM pg_class c LEFT JOIN members m ON m.prrelid = c.oid AND m.prpubid = (SELECT oid FROM pub)
-            WHERE c.oid = ANY (?::oid[]) ORDER BY c.relnamespace, c.relname
+            WHERE c.oid = ANY (?::oid[])
             """.formatted(SHARD.existsSql("c"), SLOT.existsSql("c"));
 
     /** A deferrable primary key is no identity. Objects below OID 16384 come from initdb, and are never published. */
@@ -119,7 +119,7 @@ final class CatalogSql {
             """;
 
     static final String COLUMNS = """
-            SELECT a.attrelid, a.attname, format_type(coalesce(nullif(t.typbasetype, 0), t.oid), NULL) AS type, t.typcategory,
+            SELECT a.attrelid, a.attnum, a.attname, format_type(coalesce(nullif(t.typbasetype, 0), t.oid), NULL) AS type, t.typcategory,
                 t.typtype IN ('e', 'd') AS user_type, a.atthasdef, a.attidentity <> '' AS identity, a.attgenerated <> '' AS generated,
                 coalesce(a.attnum = ANY (m.prattrs),
                     a.attgenerated::text IN ('', (SELECT to_jsonb(pub) ->> 'pubgencols' FROM pub))) AS published
@@ -127,6 +127,12 @@ final class CatalogSql {
             LEFT JOIN members m ON m.prrelid = a.attrelid AND m.prpubid = (SELECT oid FROM pub)
             WHERE a.attrelid = ANY (?::oid[]) AND a.attnum > 0 AND NOT a.attisdropped ORDER BY a.attnum
             """;
+
+    /** A row for each column of each table, or one for a table without columns. It takes the tables' OIDs twice. */
+    static final String TABLES_WITH_COLUMNS = """
+            , described AS MATERIALIZED (%s)
+            SELECT * FROM described LEFT JOIN (%s) AS columns ON attrelid = oid ORDER BY relnamespace, relname, attnum
+            """.formatted(TABLES, COLUMNS);
 
     private CatalogSql() {}
 
