@@ -26,6 +26,7 @@ import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Option;
 
 import java.time.Duration;
+import java.time.Instant;
 import java.util.HashMap;
 import java.util.Map;
 import java.util.Objects;
@@ -126,7 +127,10 @@ public final class StatusCommand extends PipelineCommand {
         int exitCode = Interruption.EXIT_CODE;
         int samples = 0;
         boolean compared = false;
+        Instant next;
         do {
+            // The interval includes the sample, because the first one is slow.
+            next = Instant.now().plus(StatusObserver.INTERVAL);
             Duration limit = watch ? Duration.ZERO : Objects.requireNonNullElse(wait, observer.defaultWait());
             if (!watch && ++samples == SAMPLES_BEFORE_NOTICE) {
                 output.err()
@@ -150,7 +154,7 @@ public final class StatusCommand extends PipelineCommand {
                     break;
                 }
             }
-        } while (!interruption.await(StatusObserver.INTERVAL));
+        } while (!interruption.await(Duration.between(Instant.now(), next)));
         return exitCode;
     }
 
