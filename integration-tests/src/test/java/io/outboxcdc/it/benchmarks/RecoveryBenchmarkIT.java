@@ -35,7 +35,7 @@ import static org.awaitility.Awaitility.await;
 /**
  * Recovers outages of {@code -Drecovery.sizes} events of 240 B, beside a writer and the audit, and compares that with a stock snapshot.
  * Then it reinserts {@code -Drecovery.reinserted} events. The connector has the shipped file, and each command runs in a new JVM.
- * {@code -Drecovery.only=true} does not time {@code verify} and {@code replay}.
+ * The connector first delivers {@code -Drecovery.history} events, a week's by default. {@code -Drecovery.only=true} does not time {@code verify} and {@code replay}.
  */
 @Tag("benchmark")
 class RecoveryBenchmarkIT {
@@ -176,7 +176,8 @@ class RecoveryBenchmarkIT {
 
     /** Returns the WAL of the inserts. The table is then vacuumed, as autovacuum does during a longer outage. */
     private static long writeOutage(SequencedEvents events, BackgroundAudit audit, int size) throws Exception {
-        events.write(AGGREGATES);
+        events.write(Integer.getInteger("recovery.history", 1_200_000));
+        events.awaitArrived(events.written(), LONG);
         audit.assertNoAlarm();
         stack.connect().stop(NAME);
         await().atMost(LONG).until(outbox::slotIsFree);
@@ -189,6 +190,8 @@ class RecoveryBenchmarkIT {
 
     /** Debezium's class publishes as many rows in order, on the worker that the recovery has warmed up. */
     private static void snapshot(int size) throws Exception {
+        long lastMicros = outbox.number(
+                "SELECT (extract(epoch FROM created_at) * 1e6)::bigint FROM outbox ORDER BY created_at LIMIT 1 OFFSET " + size);
         Map<String, String> settings = ConnectorVariant.shipped("outbox-connector-at-least-once.json");
         settings.putAll(Map.of(
                 "connector.class",
@@ -202,7 +205,7 @@ class RecoveryBenchmarkIT {
                 "snapshot.select.statement.overrides",
                 "public.outbox",
                 "snapshot.select.statement.overrides.public.outbox",
-                "SELECT * FROM public.outbox ORDER BY created_at",
+                "SELECT * FROM public.outbox WHERE created_at <= to_timestamp(" + lastMicros + " / 1e6) ORDER BY created_at",
                 "max.queue.size.in.bytes",
                 "0",
                 "driver.socketTimeout",
