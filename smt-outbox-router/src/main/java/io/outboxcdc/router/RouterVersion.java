@@ -3,7 +3,7 @@ package io.outboxcdc.router;
 import java.util.Locale;
 import java.util.ResourceBundle;
 
-/** The version that Connect's plugin list and {@code outboxctl --version} show. */
+/** The version that Connect's plugin list shows. */
 final class RouterVersion {
 
     /** The Maven version. It comes from a resource, because shading replaces the manifest. */
