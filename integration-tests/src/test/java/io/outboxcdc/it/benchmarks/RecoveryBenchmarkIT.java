@@ -191,7 +191,8 @@ class RecoveryBenchmarkIT {
     /** Debezium's class publishes as many rows in order, on the worker that the recovery has warmed up. */
     private static void snapshot(int size) throws Exception {
         long lastMicros = outbox.number(
-                "SELECT (extract(epoch FROM created_at) * 1e6)::bigint FROM outbox ORDER BY created_at LIMIT 1 OFFSET " + size);
+                "SELECT (extract(epoch FROM created_at) * 1e6)::bigint FROM outbox ORDER BY created_at LIMIT 1 OFFSET "
+                        + size);
         Map<String, String> settings = ConnectorVariant.shipped("outbox-connector-at-least-once.json");
         settings.putAll(Map.of(
                 "connector.class",
@@ -205,7 +206,8 @@ class RecoveryBenchmarkIT {
                 "snapshot.select.statement.overrides",
                 "public.outbox",
                 "snapshot.select.statement.overrides.public.outbox",
-                "SELECT * FROM public.outbox WHERE created_at <= to_timestamp(" + lastMicros + " / 1e6) ORDER BY created_at",
+                "SELECT * FROM public.outbox WHERE created_at <= to_timestamp(" + lastMicros
+                        + " / 1e6) ORDER BY created_at",
                 "max.queue.size.in.bytes",
                 "0",
                 "driver.socketTimeout",
