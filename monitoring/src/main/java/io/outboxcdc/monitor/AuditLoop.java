@@ -50,7 +50,7 @@ final class AuditLoop {
     private final Supplier<HealthSample> healthSample;
     private final Audit audit;
     private final KeptSession session;
-    private final IdleRounds idle = new IdleRounds(InstantSource.system());
+    private final IdleRounds idle;
     private final AuditLog log;
     private final long begin = System.nanoTime();
     private volatile Predicate<TableName> delayed = ALL;
@@ -68,6 +68,7 @@ final class AuditLoop {
         this.healthSample = healthSample;
         this.audit = new Audit(database.address(), shards.get(0).slot(), Audit.SMALL_TABLE_BYTES);
         this.session = new KeptSession(database.address().url(), audit::connect);
+        this.idle = new IdleRounds(InstantSource.system(), interval);
         this.log = new AuditLog(shards.get(0).key(), this::log);
     }
 

@@ -9,6 +9,7 @@ import org.jspecify.annotations.Nullable;
 import java.time.Duration;
 import java.time.Instant;
 import java.time.InstantSource;
+import java.util.Collections;
 import java.util.List;
 import java.util.Set;
 
@@ -20,7 +21,10 @@ import java.util.Set;
 final class IdleRounds {
 
     /** Rounds run before the checkpoint counts as stale. They also find what the counters miss, such as an updated row. */
-    private static final Duration OLDEST_CHECKPOINT = Duration.ofMinutes(3);
+    private static final Duration LONGEST_PAUSE = Duration.ofMinutes(3);
+
+    /** An operator who shortens the interval also wants earlier checkpoints of an idle outbox. */
+    private static final int INTERVALS_OF_PAUSE = 12;
 
     /** What to do in place of a round. */
     enum Step {
@@ -40,13 +44,15 @@ final class IdleRounds {
     }
 
     private final InstantSource clock;
+    private final Duration pause;
     private @Nullable Source source;
     private @Nullable Set<Range> ranges;
     private Instant changed = Instant.MAX;
     private Step previous = Step.ROUND;
 
-    IdleRounds(InstantSource clock) {
+    IdleRounds(InstantSource clock, Duration interval) {
         this.clock = clock;
+        this.pause = Collections.min(List.of(LONGEST_PAUSE, interval.multipliedBy(INTERVALS_OF_PAUSE)));
     }
 
     /** Call it before each round, with the latest sample's facts and its start. It asks Kafka only while the outboxes are idle. */
@@ -55,7 +61,7 @@ final class IdleRounds {
                 || !isSettled(audit)
                 || !checkpoint(audit, sampled).isAfter(changed)) {
             previous = Step.ROUND;
-        } else if (checkpoint(audit, sampled).isAfter(clock.instant().minus(OLDEST_CHECKPOINT))) {
+        } else if (checkpoint(audit, sampled).isAfter(clock.instant().minus(pause))) {
             previous = Step.SKIP;
         } else {
             previous = previous == Step.SKIP ? Step.RENEW_MARK : Step.ROUND;

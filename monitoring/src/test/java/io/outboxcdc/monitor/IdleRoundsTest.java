@@ -24,7 +24,8 @@ import static org.assertj.core.api.Assertions.assertThat;
 class IdleRoundsTest {
 
     private Instant now = Instant.EPOCH;
-    private final IdleRounds idle = new IdleRounds(() -> now);
+    private Duration interval = Duration.ofSeconds(15);
+    private IdleRounds idle = new IdleRounds(() -> now, interval);
     private final Map<String, String> connector = new HashMap<>(Map.of("slot.name", "outbox"));
     private Instant serverStart = now;
     private long inserts = 10;
@@ -83,11 +84,23 @@ class IdleRoundsTest {
         assertThat(run).isBetween(15, 22);
     }
 
+    @Test
+    void aShorterIntervalShortensThePause() throws Exception {
+        interval = Duration.ofSeconds(1);
+        idle = new IdleRounds(() -> now, interval);
+        roundsRunOf(8);
+
+        for (int round = 0; round < 60; round++) {
+            roundsRunOf(1);
+            assertThat(Duration.between(checkpoint, now).toSeconds()).isLessThan(15);
+        }
+    }
+
     /** A round stores the mark of the previous one, and takes the next. */
     private int roundsRunOf(int rounds) throws InterruptedException {
         int run = 0;
         for (int round = 0; round < rounds; round++) {
-            now = now.plusSeconds(15);
+            now = now.plus(interval);
             AuditFacts.Progress progress = new AuditFacts.Progress(
                     Instant.EPOCH, (double) Duration.between(checkpoint, now).toSeconds(), 0, 0, 0, "", false);
             AuditFacts audit =
