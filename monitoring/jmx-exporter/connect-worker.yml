@@ -9,6 +9,7 @@ includeObjectNames:
   - kafka.connect:type=source-task-metrics,*
   - kafka.connect:type=task-error-metrics,*
   - kafka.producer:type=producer-metrics,*
+  - outbox.producer*:type=producer-metrics,*
 lowercaseOutputName: true
 
 rules:
@@ -56,6 +57,12 @@ rules:
     name: kafka_connect_producer_record_$3_total
     type: COUNTER
     labels: {connector: $1, task: $2}
+    help: Records that the task's producer failed to send or retried
+  # A task with distant brokers has further producers, each in a JMX domain of its own.
+  - pattern: 'outbox.producer(\d)<type=producer-metrics, client-id="?connector-producer-(.+)-(\d+)"?><>record-(error|retry)-total:'
+    name: kafka_connect_producer_record_$4_total
+    type: COUNTER
+    labels: {connector: $2, task: $3, producer: $1}
     help: Records that the task's producer failed to send or retried
 
   # Debezium metrics name a connector by its topic.prefix. A value is negative until it is known.

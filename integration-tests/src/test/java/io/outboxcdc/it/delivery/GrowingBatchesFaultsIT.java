@@ -13,6 +13,7 @@ import io.outboxcdc.it.fixture.StoredBatches;
 import io.outboxcdc.it.fixture.TestKafka;
 import io.outboxcdc.it.fixture.TestStacks;
 import io.outboxcdc.it.fixture.Topics;
+import io.outboxcdc.it.fixture.WorkerExporter;
 import io.outboxcdc.it.fixture.WorkerMetrics;
 import io.outboxcdc.pipeline.connect.ReportedState;
 import io.outboxcdc.stack.DelayingProxy;
@@ -52,6 +53,8 @@ import org.junit.jupiter.params.ParameterizedClass;
 import org.junit.jupiter.params.provider.CsvSource;
 
 import java.io.IOException;
+import java.io.InputStream;
+import java.net.URL;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.nio.file.StandardOpenOption;
@@ -208,6 +211,24 @@ class GrowingBatchesFaultsIT {
             await().atMost(SOON).until(() -> metrics.sendingProducers(CONNECTOR) == 0);
             stack.connect().restart(CONNECTOR, false);
             events.awaitAll();
+        }
+    }
+
+    /** The alert on refused records needs the errors of each. */
+    @Test
+    void everyProducerIsExported() throws Exception {
+        URL exporter = WorkerExporter.attach(stack.connectProcess()).toURL();
+        try (SequencedEvents events = backlog(Map.of(), BACKLOG)) {
+            deploy(Map.of());
+            awaitSharedBacklog(events);
+
+            try (InputStream metrics = exporter.openStream()) {
+                assertThat(new String(metrics.readAllBytes(), UTF_8).lines())
+                        .filteredOn(line -> line.startsWith("kafka_connect_producer_record_error_total{"))
+                        .hasSize(exactlyOnce.equals("enabled") ? 1 : 4)
+                        .allMatch(line -> line.contains("connector=\"" + CONNECTOR + "\""))
+                        .noneMatch(line -> line.contains("_objectname"));
+            }
         }
     }
 

@@ -1,10 +1,9 @@
 package io.outboxcdc.it.monitor;
 
-import com.sun.tools.attach.VirtualMachine;
 import io.outboxcdc.it.fixture.DocumentedBlocks;
 import io.outboxcdc.it.fixture.OutboxRow;
-import io.outboxcdc.it.fixture.TestHome;
 import io.outboxcdc.it.fixture.WatchedPipeline;
+import io.outboxcdc.it.fixture.WorkerExporter;
 import org.junit.jupiter.api.AutoClose;
 import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.Tag;
@@ -14,8 +13,6 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
 import java.io.IOException;
-import java.net.InetAddress;
-import java.net.ServerSocket;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.Arrays;
@@ -54,19 +51,8 @@ class ConnectMetricsIT {
     @BeforeAll
     static void start() throws Exception {
         watched = WatchedPipeline.startOwn(folder, Map.of("connect.main.consumer.groups", GROUP));
-        int port = freePort();
-        exporter = "http://127.0.0.1:" + port + "/metrics";
-        VirtualMachine worker = VirtualMachine.attach(
-                Long.toString(watched.pipeline().stack().connectProcess().pid()));
-        try {
-            worker.loadAgent(
-                    TestHome.path()
-                            .resolve("smt-outbox-router/target/jmx-exporter/jmx_prometheus_javaagent.jar")
-                            .toString(),
-                    "127.0.0.1:" + port + ":" + TestHome.path().resolve("monitoring/jmx-exporter/connect-worker.yml"));
-        } finally {
-            worker.detach();
-        }
+        exporter = WorkerExporter.attach(watched.pipeline().stack().connectProcess())
+                .toString();
         watched.outbox().insert(OutboxRow.of("invoice"));
         watched.outbox().insert(OutboxRow.of("invoice"));
         watched.outbox().insertUnchecked(OutboxRow.of("no/topic").key("held"));
@@ -156,11 +142,5 @@ class ConnectMetricsIT {
                 .filter(line -> !line.startsWith("#"))
                 .map(line -> line.split("[{ ]", 2)[0])
                 .collect(Collectors.toSet());
-    }
-
-    private static int freePort() throws IOException {
-        try (ServerSocket socket = new ServerSocket(0, 1, InetAddress.getLoopbackAddress())) {
-            return socket.getLocalPort();
-        }
     }
 }
