@@ -60,7 +60,7 @@ class FailoverIT {
                 SlotMonitor monitor = TrialMonitor.start(
                         folder, address.postgres(), stack.stack().connectUrl(), "database.shop.user=outbox_monitor");
                 Trial trial = stack.trial("failover to a standby, " + version)) {
-            primary.run(statements(WAIT_FOR_STANDBY));
+            waitForStandby(primary);
             awaitReady(standby);
 
             trial.fault(() -> {
@@ -94,7 +94,7 @@ class FailoverIT {
                 FaultStack stack = FaultStack.startOn(primary.address(), profile);
                 TestServer standby = standbyOf(primary, network.postgres().port(), version);
                 Trial trial = stack.trialWithoutLoad("failover to a standby that was cut off")) {
-            primary.run(statements(WAIT_FOR_STANDBY));
+            waitForStandby(primary);
             primary.run("ALTER SYSTEM SET synchronous_standby_names = ''", "SELECT pg_reload_conf()");
             awaitReady(standby);
             FaultStack.write(primary.address(), trial, transactions);
@@ -124,7 +124,7 @@ class FailoverIT {
                 FaultStack stack = FaultStack.startOn(address.postgres(), profile);
                 TestServer standby = standbyOf(primary, network.postgres().port(), PostgresVersion.PG18);
                 Trial trial = stack.trialWithoutLoad("failover after a quiet period")) {
-            primary.run(statements(WAIT_FOR_STANDBY));
+            waitForStandby(primary);
             primary.run("ALTER SYSTEM SET synchronous_standby_names = ''", "SELECT pg_reload_conf()");
             awaitReady(standby);
             FaultStack.write(primary.address(), trial, 5);
@@ -185,7 +185,7 @@ class FailoverIT {
                 FaultStack stack = FaultStack.startOn(primary.address(), profile);
                 TestServer standby = standbyOf(primary, primary.port(), version);
                 Trial trial = stack.trialWithoutLoad("failover to a standby without the slot")) {
-            primary.run(statements(WAIT_FOR_STANDBY));
+            waitForStandby(primary);
             FaultStack.write(primary.address(), trial, 5);
             await().atMost(SOON).until(() -> trial.outstanding() == 0);
             primary.kill();
@@ -202,6 +202,34 @@ class FailoverIT {
 
             await().atMost(SOON).until(() -> trial.outstanding() == 0);
         }
+    }
+
+    @Test
+    void preparingAStandbyKeepsTheOthers() throws Exception {
+        try (TestServer primary = TestServer.start(PostgresVersion.PG18, folder.resolve("primary"))) {
+            primary.run(
+                    statements(SLOT_OF_STANDBY)[0],
+                    "SELECT pg_create_physical_replication_slot('db3')",
+                    "ALTER SYSTEM SET synchronized_standby_slots = 'db3'",
+                    "ALTER SYSTEM SET synchronous_standby_names = 'ANY 1 (db3)'",
+                    "SELECT pg_reload_conf()");
+            await().atMost(SOON)
+                    .until(() -> !primary.one("SHOW synchronous_standby_names").isEmpty());
+
+            waitForStandby(primary);
+
+            await().atMost(SOON)
+                    .untilAsserted(() -> assertThat(primary.one("SHOW synchronized_standby_slots"))
+                            .isEqualTo("db3, db2"));
+            assertThat(primary.one("SHOW synchronous_standby_names")).isEqualTo("ANY 1 (db3)");
+        }
+    }
+
+    private static void waitForStandby(TestServer primary) throws Exception {
+        Shell.run(
+                "psql -X -v ON_ERROR_STOP=1 -h localhost -U postgres <<'SQL'\n%s\nSQL"
+                        .formatted(DocumentedBlocks.of(PAGE, "sql").get(WAIT_FOR_STANDBY)),
+                Map.of("PGPORT", Integer.toString(primary.port())));
     }
 
     /** The page's command, with a connector file that names the new primary. */
