@@ -91,19 +91,22 @@ class StockIncidentsIT {
         // The local stack limits its slots, which PostgreSQL does not by default.
         database.execute("ALTER SYSTEM SET max_slot_wal_keep_size = -1");
         database.execute("SELECT pg_reload_conf()");
-        stack.kafkaProcess().kill();
-        connector.insert("'a'");
-        String start = database.walPosition();
-
-        for (int segment = 0; segment < OUTAGE_SEGMENTS; segment++) {
-            database.execute("SELECT pg_current_xact_id(), pg_switch_wal()");
+        // While Kafka runs, the slot releases the same WAL.
+        String delivered = writeWal();
+        await().atMost(SOON).until(() -> {
+            deliverOne();
             database.execute("CHECKPOINT");
-        }
+            return !retains(delivered);
+        });
 
-        String retainsAll = """
-                SELECT count(*) FROM pg_replication_slots
-                WHERE slot_name = '%s' AND wal_status <> 'lost' AND restart_lsn <= '%s'""".formatted(SLOT, start);
-        await().during(QUIET).atMost(SOON).until(() -> database.number(retainsAll) == 1);
+        stack.kafkaProcess().kill();
+        String undelivered = writeWal();
+
+        await().during(QUIET).atMost(SOON).until(() -> {
+            connector.insert("'a'");
+            database.execute("CHECKPOINT");
+            return retains(undelivered);
+        });
     }
 
     @Test
@@ -116,6 +119,23 @@ class StockIncidentsIT {
 
         assertThat(topics.idsOf(TOPIC)).doesNotContain(skipped);
         assertThat(status()).matches(ReportedState::isRunning);
+    }
+
+    /** Returns the position of its start, which follows an event. */
+    private String writeWal() throws SQLException {
+        connector.insert("'a'");
+        String start = database.walPosition();
+        for (int segment = 0; segment < OUTAGE_SEGMENTS; segment++) {
+            database.execute("SELECT pg_current_xact_id(), pg_switch_wal()");
+            database.execute("CHECKPOINT");
+        }
+        return start;
+    }
+
+    private boolean retains(String position) throws SQLException {
+        return database.number("""
+                SELECT count(*) FROM pg_replication_slots
+                WHERE slot_name = '%s' AND wal_status <> 'lost' AND restart_lsn <= '%s'""".formatted(SLOT, position)) == 1;
     }
 
     private void deliverOne() throws SQLException {
