@@ -45,9 +45,11 @@ class OutdatedRecoveryIT extends OnSharedPipeline {
             String[] recover = {"slot", "recover", "--connector=outdated", "--yes"};
             old.awaitConfirmed(old.shards.get(0));
             old.stop(old.shards.get(0));
-            // That release's scripts cannot be applied over the current ones, so only its records are imitated.
+            // That release's scripts cannot be applied over the current ones, so its records and its registry are
+            // imitated.
             old.execute("UPDATE outbox_schema_version SET version = '0.10.0'");
             old.execute("DELETE FROM outbox_schema_version WHERE script = '24_deletions.sql'");
+            old.execute("ALTER TABLE outbox_slot DROP COLUMN first_registered_at");
             old.execute("SELECT pg_drop_replication_slot('outdated')");
             old.execute(
                     "INSERT INTO outbox (aggregate_type, aggregate_id, payload) SELECT 'order', n, '{}' FROM generate_series(1, 10) n");
