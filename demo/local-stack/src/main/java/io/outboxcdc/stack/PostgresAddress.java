@@ -7,7 +7,6 @@ import java.net.URLEncoder;
 import java.nio.charset.StandardCharsets;
 import java.sql.Connection;
 import java.sql.SQLException;
-import java.time.Duration;
 import java.util.ArrayList;
 import java.util.Collections;
 import java.util.List;
@@ -109,15 +108,6 @@ public record PostgresAddress(
     public Connection connect() throws SQLException {
         // Lets SQL name the outbox's supporting tables without their schema.
         return DatabaseAddress.open(jdbcUrl(), Map.of("currentSchema", "public,outbox_cdc"));
-    }
-
-    /**
-     * Waits until a connection can be opened. Returns false on timeout.
-     *
-     * @throws StackException at once when the server refuses the login
-     */
-    public boolean awaitReady(Duration atMost) {
-        return address().awaitReady(atMost, StackException::new);
     }
 
     DatabaseAddress address() {

@@ -82,7 +82,8 @@ public final class Topics {
         }
         String topic = matched.orElse(aggregateType);
         if (!TopicName.isLegal(topic)) {
-            return new Refused(DeadLetterReason.TOPIC_ILLEGAL, "the aggregate type does not produce a legal topic name");
+            return new Refused(
+                    DeadLetterReason.TOPIC_ILLEGAL, "the aggregate type does not produce a legal topic name");
         }
         if (topic.equals(deadLetterTopic)) {
             return new Refused(DeadLetterReason.TOPIC_RESERVED, "the event's topic is the dead-letter topic");
