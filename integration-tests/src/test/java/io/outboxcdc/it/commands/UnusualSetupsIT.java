@@ -126,7 +126,12 @@ class UnusualSetupsIT extends OnSharedPipeline {
             rows.add(UUID.randomUUID());
             insert(name, rows.get(i), "'{}'");
         }
-        outbox.execute("SELECT pg_replication_slot_advance('" + name + "', pg_current_wal_lsn())");
+        String position =
+                outbox.text("SELECT end_lsn FROM pg_replication_slot_advance('" + name + "', pg_current_wal_lsn())");
+        if (mode.equals("no_data")) {
+            // Otherwise the task refuses to skip them.
+            snapshot = snapshot.with("existing.rows.delivered", position);
+        }
         rows.add(UUID.randomUUID());
         insert(name, rows.get(5), "'{}'");
         outbox.execute("GRANT SELECT ON public." + name + " TO outbox_cdc");

@@ -62,8 +62,10 @@ class StoredOffsetsIT {
         }
 
         Files.writeString(Path.of("target/offsets-" + mode + ".json"), stored.toPrettyString() + "\n");
+        // The suffix of the system identifier is only read.
         JsonNode released = JSON.readTree(
-                Files.readString(Path.of("src/test/resources/stored/0.7.0/offsets/kinds-" + mode + ".json")));
+                Files.readString(Path.of("src/test/resources/stored/0.7.0/offsets/kinds-" + mode + ".json"))
+                        .replace("+list", ""));
         assertThat(released.properties())
                 .hasSize(5)
                 .allSatisfy(kind -> assertThat(form(stored.path(kind.getKey()))).isEqualTo(form(kind.getValue())));

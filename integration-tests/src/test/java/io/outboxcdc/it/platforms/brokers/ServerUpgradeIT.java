@@ -26,6 +26,7 @@ class ServerUpgradeIT {
         try (ServerPipeline pipeline =
                 new ServerPipeline(folder, new RabbitBroker(folder), "-XX:TieredStopAtLevel=1")) {
             pipeline.install(ReleasedBuild.V0_12_0.home());
+            pipeline.configure(file -> file + "\ndebezium.source.transforms.outbox.on.invalid.event=dead-letter\n");
             pipeline.write(1, 3, EVERY_THIRD_INVALID);
             pipeline.deliver();
 
