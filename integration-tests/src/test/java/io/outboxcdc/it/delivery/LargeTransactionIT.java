@@ -49,14 +49,15 @@ class LargeTransactionIT {
             try {
                 suspendWhileBusy(watched, walsender);
                 after = watched.outbox().insert(OutboxRow.of("order"));
-                Outboxctl status = status(watched, "status");
+                Outboxctl patient = status(watched, "status", "--wait=1m");
                 Outboxctl brief = status(watched, "status", "--wait=1s");
 
                 for (String state : List.of("CATCHING_UP", "STALLED_DOWNSTREAM")) {
                     await().atMost(Duration.ofSeconds(45)).until(watched::state, state::equals);
                     assertThat(watched.cause()).contains(CAUSE);
                 }
-                for (Outboxctl run : List.of(brief, status)) {
+                // Without --wait, it takes the monitor's verdict.
+                for (Outboxctl run : List.of(brief, patient, status(watched, "status"))) {
                     assertThat(run.awaitExit(PATIENCE)).isNotZero();
                     assertThat(run.output()).contains(CAUSE);
                 }

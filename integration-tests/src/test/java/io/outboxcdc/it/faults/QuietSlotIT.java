@@ -87,7 +87,8 @@ class QuietSlotIT extends PipelineTrials {
                                         stack.stack(), standby.address().jdbcUrl()),
                                 "deploy",
                                 file.toString(),
-                                "--connector=standby")
+                                "--connector=standby",
+                                "--accept=route.topic.replacement")
                         .expect(0);
                 assertFollowsAcrossARestart("standby", primary, standby);
                 stop("standby", standby);
