@@ -158,7 +158,9 @@ BEGIN
     ELSIF deleted = seen.passed_lsn OR intact AND outbox_cdc.outbox_slots_passed(deleted) OR EXISTS (
             -- An earlier registration can have the position of another server.
             SELECT FROM outbox_cdc.outbox_slot
-            WHERE slot_name = slot AND registered_lsn > '0/0'::pg_lsn + deleted AND registered_at >= seen.watched_since) THEN
+            WHERE slot_name = slot AND registered_at >= seen.watched_since AND (registered_lsn > '0/0'::pg_lsn + deleted
+                -- 40_slot.sql registers 0/1 to publish the rows that it found, which owes nothing for earlier ones.
+                OR registered_lsn = '0/1' AND deleted = seen.watched_lsn)) THEN
         RETURN NULL;
     ELSIF deleted = seen.watched_lsn THEN
         RETURN format('rows of public.outbox may have been deleted before %s, when that was not recorded',

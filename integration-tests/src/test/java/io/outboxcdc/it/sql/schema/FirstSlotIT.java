@@ -65,6 +65,20 @@ class FirstSlotIT extends EachPostgresVersion {
                 .isEqualTo("t");
     }
 
+    @ParameterizedTest
+    @ValueSource(strings = {"none", "day"})
+    void onlyLaterDeletionsAreALossOfTheRowsToBePublished(String partitions) throws SQLException {
+        String mayLackEvents = "SELECT outbox_deleted_events('outbox', false) IS NOT NULL";
+        database.apply(SqlScripts.bundled().withoutSlot().with("outbox.partition_by", partitions));
+        database.run(Events.INSERT, "DELETE FROM outbox", Events.INSERT);
+
+        apply("--set=replication=on", "--set=existing_rows=publish").expect(0);
+        assertThat(database.one(mayLackEvents)).isEqualTo("f");
+
+        database.run("DELETE FROM outbox");
+        assertThat(database.one(mayLackEvents)).isEqualTo("t");
+    }
+
     @Test
     void thereIsNothingToPublishInAnEmptyOutboxOrBesideAWorkingSlot() throws SQLException {
         apply("--set=existing_rows=publish").expect(0);
