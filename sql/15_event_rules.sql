@@ -129,7 +129,7 @@ BEGIN
         RAISE EXCEPTION 'slot % is read by a plugin before 0.13.0 or by Debezium Server, which would not find their tables in schema %',
                 reader, home
             USING ERRCODE = 'object_in_use',
-                  HINT = 'Upgrade the plugin on every worker first, or stop that reader. See docs/how-to/upgrade.md#from-0120.';
+                  HINT = 'Upgrade the plugin on every worker first, or stop that reader. If the task has just restarted, retry in a few seconds. See docs/how-to/upgrade.md#from-0120.';
     END IF;
 
     -- Wait only briefly for each lock, because the connector and the relay queue behind the ones already taken.

@@ -37,6 +37,8 @@ class ReleasedPagesIT extends SharedServers {
         use(TestHome.path());
         terminal.type(installPlugin);
         restartWorker();
+        // The upgrade says to wait for the task.
+        worker.awaitOutput("Committing offsets for [1-9]");
         terminal.type("./outboxctl schema apply");
         restartMonitor(startMonitor);
 
