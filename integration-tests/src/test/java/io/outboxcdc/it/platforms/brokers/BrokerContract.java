@@ -166,8 +166,7 @@ abstract class BrokerContract {
 
     private void replayFromTheTable() throws SQLException {
         pipeline.sql(block("Recover a slot", "sql"));
-        String recreate =
-                block("Recover a slot", "sh").strip().replace("./outboxctl", "").replace("public.", "\"Shop\".");
+        String recreate = block("Recover a slot", "sh").strip().replace("./outboxctl", "");
         String options = pipeline.outboxctl(0, recreate)
                 .lines()
                 .filter(line -> line.contains("--confirm"))
@@ -261,7 +260,11 @@ abstract class BrokerContract {
                 .get(0);
     }
 
+    /** The page assumes an outbox in {@code public}. */
     private static String block(String heading, String language) {
-        return DocumentedBlocks.in(PAGE, heading, language).get(0);
+        return DocumentedBlocks.in(PAGE, heading, language)
+                .get(0)
+                .replace("public.", "\"Shop\".")
+                .replace("outbox_cdc.", "\"outbox_cdc_Shop\".");
     }
 }
