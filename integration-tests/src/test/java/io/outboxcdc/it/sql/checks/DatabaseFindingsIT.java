@@ -49,6 +49,19 @@ class DatabaseFindingsIT extends EachPostgresVersion {
         }
     }
 
+    /** The new slot inherits the other one's {@code catalog_xmin}, which precedes the publication. */
+    @Test
+    void rowsThatAwaitTheirFirstRecoveryDoNotMakeThePublicationLookNew() throws SQLException {
+        database.run("SELECT pg_create_logical_replication_slot('older', 'pgoutput')");
+        database.apply(SqlScripts.bundled().withoutSlot());
+        database.run("INSERT INTO outbox (aggregate_type, aggregate_id, payload) VALUES ('order', '1', '{}')");
+
+        database.apply(SqlScripts.bundled().with("outbox.replication", "on").with("outbox.existing_rows", "publish"));
+
+        assertThat(database.one("SELECT owes_events FROM outbox_slot")).isEqualTo("t");
+        assertThat(codes(database, SHIPPED)).doesNotContain("PUBLICATION_AFTER_SLOT");
+    }
+
     /** On two versions only: it needs a server of its own. */
     @Test
     void aServerThatCannotReplicateGivesAllFindingsAtOnce() throws SQLException {

@@ -24,10 +24,12 @@ final class PublicationAge {
 
     /**
      * Whether the slot was registered after the publication last changed, with no replay pending. That shows the publication to
-     * be older, because the scripts create the publication, then the slot, and then register it.
+     * be older, because the scripts create the publication, then the slot, and then register it. The position 0/1 is that of a
+     * first slot whose earlier rows are all to be published.
      */
     private static final String REGISTERED_LATER = """
-            SELECT age(r.xmin) BETWEEN 0 AND age(p.xmin) AND NOT r.owes_events FROM %s r, pg_publication p WHERE r.slot_name = ? AND p.oid = ?""";
+            SELECT age(r.xmin) BETWEEN 0 AND age(p.xmin) AND (NOT r.owes_events OR r.registered_lsn = '0/1')
+            FROM %s r, pg_publication p WHERE r.slot_name = ? AND p.oid = ?""";
 
     private static final String OTHER_SLOTS =
             "SELECT FROM pg_replication_slots WHERE slot_name <> ? AND catalog_xmin IS NOT NULL";
