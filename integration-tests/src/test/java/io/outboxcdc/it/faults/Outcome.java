@@ -10,7 +10,7 @@ import java.util.List;
  *
  * @param faults how often the pipeline was hurt
  * @param taskRestarts how often the task had failed and was restarted from outside
- * @param deliveredPerSecond the load's average rate, or without a load the average over the seconds in which events arrived
+ * @param deliveredPerSecond the load's average rate, or without a load that of the busiest second
  * @param recoveries for each fault, the time until an event arrived that was committed after it began
  */
 record Outcome(

@@ -25,8 +25,8 @@ import java.sql.SQLException;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Map;
 import java.util.Optional;
-import java.util.Set;
 import java.util.UUID;
 import java.util.concurrent.ConcurrentHashMap;
 
@@ -53,7 +53,7 @@ final class Trial implements AutoCloseable {
     private final Optional<Load> load;
     private final List<Duration> recoveries = new ArrayList<>();
     private final long begin = System.nanoTime();
-    private final Set<Long> secondsWithArrivals = ConcurrentHashMap.newKeySet();
+    private final Map<Long, Long> arrivalsBySecond = new ConcurrentHashMap<>();
     private int faults;
     private long sequence;
     private int taskRestarts;
@@ -208,11 +208,11 @@ final class Trial implements AutoCloseable {
                     name + ": the topics could not be read to their end, so nothing is proved.");
         }
         Verdict verdict = ledger.verdict();
-        // Without a load, events arrive in bursts. Counting the outages between them would understate the delivery
-        // rate.
-        double seconds = load.isPresent() ? loadSeconds : Math.max(1, secondsWithArrivals.size());
-        Outcome outcome =
-                new Outcome(name, profile, faults, taskRestarts, verdict.committed() / seconds, verdict, recoveries);
+        // A backlog drains twice as fast in a warm worker as on average, and a fault can meet it then.
+        double rate = load.isPresent()
+                ? verdict.committed() / loadSeconds
+                : arrivalsBySecond.values().stream().max(Long::compare).orElse(0L);
+        Outcome outcome = new Outcome(name, profile, faults, taskRestarts, rate, verdict, recoveries);
         FaultTable.add(outcome);
         return outcome;
     }
@@ -271,7 +271,7 @@ final class Trial implements AutoCloseable {
     }
 
     private void arrived(ArrivedEvent event) {
-        secondsWithArrivals.add(Duration.ofNanos(System.nanoTime() - begin).toSeconds());
+        arrivalsBySecond.merge(Duration.ofNanos(System.nanoTime() - begin).toSeconds(), 1L, Long::sum);
         event.id().ifPresent(id -> {
             if (event.deadLetterReason().isPresent()) {
                 if (lettersAreFinal) {
