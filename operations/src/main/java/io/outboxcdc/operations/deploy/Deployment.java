@@ -294,10 +294,10 @@ public record Deployment(ConnectClient connect, ConnectReader connectReader, Dep
         return existing()
                 .flatMap(ConnectorFacts::firstFailure)
                 .map(found -> "connector " + name() + " is deployed and has failed: "
-                        + found.cause().replaceFirst("\\.$", "") + ". To do: "
+                        + found.cause().replaceFirst("\\.$", "") + ". "
                         + fix(found)
-                                .orElse("fix it and run this again; the trace is in /connectors/" + name()
-                                        + "/status."))
+                                .map(fix -> "To do: " + fix)
+                                .orElse("The trace is in /connectors/" + name() + "/status."))
                 .orElseGet(() ->
                         String.valueOf(failure.getMessage()).lines().findFirst().orElse(""));
     }

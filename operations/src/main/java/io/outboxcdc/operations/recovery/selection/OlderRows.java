@@ -33,7 +33,7 @@ public record OlderRows(long count, Instant registeredAt) {
 
     public String message() {
         return Words.count(count, "row without a record is", "rows without a record are")
-                + " older than the pipeline's first slot. Such rows were lost, or published in another way."
+                + " older than the pipeline's first slot. A recovery replays such rows, although another publisher may have delivered them."
                 + " If consumers do not need them, pass --since=" + registeredAt + " --accept-loss.";
     }
 }
