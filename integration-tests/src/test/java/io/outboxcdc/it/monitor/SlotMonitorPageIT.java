@@ -14,8 +14,11 @@ import io.outboxcdc.it.fixture.WatchedPipeline;
 import io.outboxcdc.stack.OutboxPipeline;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
+import org.junit.jupiter.api.MethodOrderer;
+import org.junit.jupiter.api.Order;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.TestMethodOrder;
 import org.junit.jupiter.api.io.TempDir;
 
 import java.nio.file.Files;
@@ -34,6 +37,7 @@ import static org.awaitility.Awaitility.await;
 
 /** The page in a real browser on a live pipeline. CI has a Chromium; whoever has none sees the tests skipped. */
 @Tag("full")
+@TestMethodOrder(MethodOrderer.OrderAnnotation.class)
 class SlotMonitorPageIT {
 
     private static final int PHONE_WIDTH = 360;
@@ -162,7 +166,9 @@ class SlotMonitorPageIT {
         }
     }
 
+    /** Runs last, because the monitor remembers this growth, and forecasts a full disk whenever the connector stops again. */
     @Test
+    @Order(Integer.MAX_VALUE)
     void itSaysWhenTheDiskWillBeFullWhileThereIsTime() {
         try (BrowserContext context = browser.newContext()) {
             Page page = open(context);
