@@ -45,6 +45,8 @@ import java.util.stream.Stream;
 /** One sample of one server. */
 record ServerReading(OutboxStores stores, DatabaseTarget target, Replies replies, Capabilities capabilities) {
 
+    private static final String UNDEFINED_FILE = "58P01";
+
     /** @param clockOffset how far this machine's clock is ahead of the server's */
     record Result(ServerFacts facts, ServerIdentity identity, Duration clockOffset) {}
 
@@ -165,7 +167,17 @@ record ServerReading(OutboxStores stores, DatabaseTarget target, Replies replies
             VacuumHorizon.of(row).ifPresent(horizons::add);
             return SlotRows.read(row, replies);
         };
-        return Sql.list(connection(), ServerSql.slots(capabilities), slot, expected);
+        String query = ServerSql.slots(capabilities);
+        try {
+            return Sql.list(connection(), query, slot, expected);
+        } catch (SQLException e) {
+            if (!UNDEFINED_FILE.equals(e.getSQLState())) {
+                throw e;
+            }
+            // A dropped slot stays listed until the removal of its folder is on disk, so a plain retry could fail too.
+            Object withoutSpillFiles = new String[0];
+            return Sql.list(connection(), query, slot, withoutSpillFiles);
+        }
     }
 
     /** The logical slots of this database. */

@@ -208,6 +208,18 @@ class SlotReadingIT extends EachPostgresVersion {
         assertThat(state().state()).isEqualTo(SlotState.MISSING);
     }
 
+    /** PostgreSQL renames a dropped slot's folder, and lists the slot until that change is on disk. */
+    @Test
+    void aSampleSucceedsWhileTheSlotIsBeingDropped() throws SQLException {
+        read();
+        database.run("COPY (SELECT WHERE false) TO PROGRAM 'mv pg_replslot/outbox pg_replslot/outbox.tmp'");
+        try {
+            assertThat(read().slots()).containsKey("outbox");
+        } finally {
+            database.run("COPY (SELECT WHERE false) TO PROGRAM 'mv pg_replslot/outbox.tmp pg_replslot/outbox'");
+        }
+    }
+
     @Test
     void everyWayToBreakThePublicationIsSeen() throws SQLException {
         database.run(
