@@ -304,14 +304,18 @@ class GrowingBatchesFaultsIT {
 
     @Test
     void grownBatchesAreSplitWhenTheLimitIsLowered() throws Exception {
-        try (SequencedEvents events = backlog(Map.of(), BACKLOG)) {
+        try (SequencedEvents events = backlog(Map.of(), BACKLOG);
+                Admin admin = kafka.admin()) {
             PROXY.setRoundTrip(Duration.ofMillis(200));
             deploy(Map.of());
             awaitBatchAbove(LIMIT);
             awaitSharedBacklog(events);
 
+            // A task that reads the new limit between two transactions has no batch to split.
+            deny(AclOperation.DESCRIBE_CONFIGS);
             kafka.configure(TOPIC, "max.message.bytes", String.valueOf(LIMIT));
             await().atMost(SOON).until(() -> log().contains(SPLIT));
+            admin.deleteAcls(List.of(AclBindingFilter.ANY)).all().get();
             PROXY.setRoundTrip(Duration.ofMillis(5));
 
             events.assertAllArriveOnce();
